@@ -11,13 +11,13 @@ import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
 import io.quorlite.mvcc.KeyValue;
 import io.quorlite.mvcc.Op;
+import io.quorlite.system.SystemRecord;
+import io.quorlite.system.SystemTxn;
 import io.quorlite.testing.Directories;
 import io.quorlite.testing.FileDamage;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -25,19 +25,19 @@ import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A single node whose WALs have the only copy of some keys and rows, and one corrupt value among them. */
 @RealTime
 @SafetyVerdict
 class CorruptWalTest {
     private static final Bytes CORRUPT = Bytes.utf8("corrupt");
-    private static final Bytes EARLY = Bytes.utf8("early");
     private static final List<Bytes> LATER =
             IntStream.range(10, 70).mapToObj(i -> Bytes.utf8("later-" + i)).toList();
 
@@ -56,10 +56,10 @@ class CorruptWalTest {
         try (Datastore store = SampleDirectory.open(running)) {
             store.databases().create("shop").join();
             SampleDirectory.sql(store, "shop", "CREATE TABLE orders (text)");
-            for (int i = 0; i < 20; i++) { // splits the root, so that the key stays on its leaf
-                store.put(Op.Put.of(EARLY, Bytes.utf8("v".repeat(1_000)))).join();
+            record(store, "test/password", "old");
+            for (int i = 0; i < 3; i++) {
+                record(store, "test/other-" + i, "the other record");
             }
-            store.put(Op.Put.of(EARLY, Bytes.utf8("the early value"))).join();
         }
         Directories.copy(running, parent.resolve("empty"));
         try (Datastore store = SampleDirectory.open(running);
@@ -67,7 +67,7 @@ class CorruptWalTest {
                 Statement statement = reader.createStatement();
                 ResultSet open = statement.executeQuery("SELECT * FROM sqlite_schema")) {
             assertThat(open.next()).isTrue();
-            store.put(Op.Put.of(CORRUPT, Bytes.EMPTY)).join(); // writes the leaf of the early key to the WAL
+            record(store, "test/password", "new");
             store.put(Op.Put.of(CORRUPT, Bytes.utf8(LARGE))).join();
             SampleDirectory.sql(store, "shop", "INSERT INTO orders VALUES ('" + LARGE + "')");
             for (Bytes key : LATER) {
@@ -136,13 +136,14 @@ class CorruptWalTest {
         }
     }
 
-    @Test
-    void forcedRecoveryHidesTheKeptWalFromLaterSalvages() throws IOException, SQLException {
+    /** @param wal the WAL's name: a start has kept it already, or the forced recovery is the first to open it */
+    @ParameterizedTest
+    @ValueSource(strings = {"1.db.damaged-frames", "1.db-wal"})
+    void forcedRecoveryHidesAbandonedCommitsFromLaterSalvages(String wal) throws IOException, SQLException {
         Path node = parent.resolve("empty");
-        Files.copy(killed.resolve("db/sql/1.db-wal"), node.resolve("db/sql/1.db.damaged-frames"));
-        try (StoppedDirectory stopped = StoppedDirectory.open(node)) {
-            stopped.formNewGroup(41);
-        }
+        FileDamage.replace(killed.resolve("db/sql/1.db-wal"), "original", "nriginal");
+        Files.copy(killed.resolve("db/sql/1.db-wal"), node.resolve("db/sql").resolve(wal));
+        forceSingle(node);
         try (Datastore store = SampleDirectory.open(node)) {
             for (int i = 0; i <= LATER.size(); i++) {
                 SampleDirectory.sql(store, "shop", "INSERT INTO orders VALUES ('current')");
@@ -159,27 +160,66 @@ class CorruptWalTest {
     }
 
     @Test
-    void salvagePrefersAnOlderPageToAZeroedOne() throws IOException {
-        Path wal = killed.resolve("db/quorlite.db-wal");
-        byte[] bytes = Files.readAllBytes(wal);
-        int pageBytes = ByteBuffer.wrap(bytes).getInt(8);
-        int found = new String(bytes, StandardCharsets.ISO_8859_1).lastIndexOf("the early value");
-        int frameEnd = found + (24 + pageBytes) - (found - 32) % (24 + pageBytes);
-        Arrays.fill(bytes, frameEnd - pageBytes, frameEnd, (byte) 0);
-        Files.write(wal, bytes);
-        assertThatThrownBy(() -> SampleDirectory.open(killed).close()).isInstanceOf(IOException.class);
+    void forcedRecoveryRetiresTheKeptWalsOfDatabasesThatTheLogContinues() throws IOException, SQLException {
+        Path node = parent.resolve("empty");
+        byte[] lagging = Files.readAllBytes(node.resolve("db/sql/1.db"));
+        try (Datastore store = SampleDirectory.open(node)) {
+            SampleDirectory.sql(store, "shop", "INSERT INTO orders VALUES ('current')");
+        }
+        Files.write(node.resolve("db/sql/1.db"), lagging);
+        List<String> files = List.of("db/quorlite.db", "db/sql/1.db");
+        for (String file : files) {
+            Files.copy(killed.resolve(file + "-wal"), node.resolve(file + ".damaged-frames"));
+        }
+
+        forceSingle(node);
+
+        for (String file : files) {
+            assertThat(node.resolve(file + ".damaged-frames")).doesNotExist();
+            assertThat(node.resolve(file + ".damaged-frames-old")).exists();
+        }
+        try (Datastore store = SampleDirectory.open(node)) {
+            assertThat(rows(store)).containsExactly("current");
+        }
+    }
+
+    @Test
+    void forcedRecoveryLeavesTheOnlyCopyOfSqlCommitsForTheSalvage() throws IOException, SQLException {
+        FileDamage.replace(killed.resolve("db/sql/1.db-wal"), "original", "nriginal");
+        SampleDirectory.open(killed).close();
+        forceSingle(killed);
+
+        assertThat(new Salvage(killed).into(parent.resolve("new"), 42).databases())
+                .isEmpty();
+
+        try (Datastore store = SampleDirectory.open(parent.resolve("new"))) {
+            assertThat(rows(store)).hasSize(1 + LATER.size()).startsWith(LARGE);
+        }
+    }
+
+    @Test
+    void forcedRecoveryLeavesTheOnlyCopyOfKeysForTheSalvage() throws IOException {
+        FileDamage.replace(killed.resolve("db/quorlite.db-wal"), "original", "XXXXXXXX");
+        forceSingle(killed);
 
         Losses losses = new Salvage(killed).into(parent.resolve("new"), 42);
 
-        assertThat(losses.unidentified()).isNotZero();
+        assertThat(losses.keys()).containsOnlyKeys(CORRUPT);
+        assertThat(keysIn(parent.resolve("new"))).isEqualTo(LATER);
+    }
+
+    @Test
+    void salvageDoesNotRevertThePageOfACorruptRecord() throws IOException {
+        FileDamage.replace(killed.resolve("db/quorlite.db-wal"), "the other record", "XXX other record");
+
+        Losses losses = new Salvage(killed).into(parent.resolve("new"), 42);
+
         try (Datastore store = SampleDirectory.open(parent.resolve("new"))) {
-            assertThat(keys(store)).contains(LATER.get(LATER.size() - 1));
-            assertThat(store.range(Op.Range.of(KeyRange.single(EARLY)), ReadLevel.LINEARIZABLE)
-                            .join()
-                            .kvs())
-                    .extracting(KeyValue::value)
-                    .containsExactly(Bytes.utf8("the early value"));
+            assertThat(store.system().list("test/"))
+                    .extracting(SystemRecord::value)
+                    .containsExactly(Bytes.utf8("new"));
         }
+        assertThat(losses.unidentified()).isEqualTo(3);
     }
 
     @Test
@@ -208,18 +248,22 @@ class CorruptWalTest {
         return SampleDirectory.sql(store, "shop", "SELECT text FROM orders ORDER BY rowid");
     }
 
-    /** Checks that the checkpointed key has survived, and returns the other keys. */
     private static List<Bytes> keysIn(Path directory) throws IOException {
         try (Datastore store = SampleDirectory.open(directory)) {
-            List<Bytes> keys = keys(store);
-            assertThat(keys).contains(EARLY);
-            return keys.stream().filter(key -> !key.equals(EARLY)).toList();
+            return store.range(Op.Range.of(KeyRange.all()), ReadLevel.LINEARIZABLE).join().kvs().stream()
+                    .map(KeyValue::key)
+                    .toList();
         }
     }
 
-    private static List<Bytes> keys(Datastore store) {
-        return store.range(Op.Range.of(KeyRange.all()), ReadLevel.LINEARIZABLE).join().kvs().stream()
-                .map(KeyValue::key)
-                .toList();
+    private static void record(Datastore store, String name, String value) {
+        assertThat(store.system().commit(SystemTxn.put(name, Bytes.utf8(value))).join())
+                .isTrue();
+    }
+
+    private static void forceSingle(Path directory) throws IOException {
+        try (StoppedDirectory stopped = StoppedDirectory.open(directory)) {
+            stopped.formNewGroup(41);
+        }
     }
 }

@@ -60,14 +60,16 @@ public record SalvagedStore(
         }
     }
 
-    /** Returns the newest version, and among equally new ones the most complete. */
+    /**
+     * Returns the newest version. A corrupt page is preferred to its older copy, which could bring back deleted keys
+     * and former passwords.
+     */
     private static DatabaseImage best(List<RecordScan> scans) {
         return Collections.max(
                         scans,
                         Comparator.comparingLong(RecordScan::appliedIndex)
                                 .thenComparing(RecordScan::isIntact)
-                                .thenComparing(RecordScan::matchesTotals)
-                                .thenComparingLong(scan -> scan.sum.records()))
+                                .thenComparing(RecordScan::matchesTotals))
                 .image;
     }
 

@@ -74,13 +74,18 @@ public final class OfflineApplier implements AutoCloseable {
     public SortedMap<Long, Long> mismatchedCounts() {
         SortedMap<Long, Long> miscounted = new TreeMap<>();
         expectedCounts.forEach((id, count) -> {
-            SqlDatabase database = databases.get(id);
-            long applied = database == null ? 0 : database.commitGroupCount();
+            long applied = commitGroupCount(id);
             if (applied > 0 && applied != count) {
                 miscounted.put(id, applied);
             }
         });
         return miscounted;
+    }
+
+    /** Returns the number of commit groups that a database has applied. */
+    public long commitGroupCount(long id) {
+        SqlDatabase database = databases.get(id);
+        return database == null ? 0 : database.commitGroupCount();
     }
 
     /** Returns the last commit group that a database has applied. */

@@ -5,6 +5,7 @@ import io.quorlite.internal.raft.StoppedMember;
 import io.quorlite.internal.sql.storage.OfflineApplier;
 import io.quorlite.internal.support.Loggers;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.SortedMap;
 import org.slf4j.Logger;
@@ -29,13 +30,15 @@ final class CommitGroupRecount {
 
     private CommitGroupRecount() {}
 
-    static void run(DataDirectory data, StoppedMember member, long appliedIndex) throws IOException {
+    /** Returns the first commit group that each database still lacks, by database ID. Omits complete databases. */
+    static Map<Long, Long> run(DataDirectory data, StoppedMember member, long appliedIndex) throws IOException {
         SortedMap<Long, Long> storedCounts = ClusterReassignment.commitGroupCounts(data.database());
         if (storedCounts.isEmpty() || !member.hasLog()) {
             // without a Raft log, the SQL databases come from a backup and are complete
-            return;
+            return Map.of();
         }
         SortedMap<Long, Long> actualCounts;
+        Map<Long, Long> firstMissing = new HashMap<>();
         try (OfflineApplier applier = new OfflineApplier(data.sqlDatabases(), storedCounts, appliedIndex)) {
             boolean logEnds = member.position().lastIndex() < appliedIndex;
             if (logEnds && applier.completeIndex() < appliedIndex) {
@@ -46,6 +49,12 @@ final class CommitGroupRecount {
                 // The Raft log is kept, and replaying it will apply the missing commit groups.
                 actualCounts.entrySet().removeIf(each -> missingGroups(each, storedCounts) > 0);
             }
+            storedCounts.forEach((id, count) -> {
+                long applied = applier.commitGroupCount(id);
+                if (applied < actualCounts.getOrDefault(id, count)) {
+                    firstMissing.put(id, applied + 1);
+                }
+            });
         }
         for (Map.Entry<Long, Long> each : actualCounts.entrySet()) {
             if (missingGroups(each, storedCounts) > 0) {
@@ -57,6 +66,7 @@ final class CommitGroupRecount {
             }
         }
         ClusterReassignment.setCommitGroupCounts(data.database(), actualCounts);
+        return firstMissing;
     }
 
     private static long missingGroups(Map.Entry<Long, Long> actualCounts, Map<Long, Long> storedCounts) {

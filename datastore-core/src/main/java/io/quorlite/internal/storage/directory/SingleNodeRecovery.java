@@ -8,12 +8,12 @@ import io.quorlite.internal.command.RequestId;
 import io.quorlite.internal.kvstore.ClusterReassignment;
 import io.quorlite.internal.kvstore.table.StorePosition;
 import io.quorlite.internal.raft.StoppedMember;
-import io.quorlite.internal.storage.sqlite.WalRecovery;
 import io.quorlite.internal.support.Loggers;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import org.slf4j.Logger;
 
 /**
@@ -64,12 +64,11 @@ final class SingleNodeRecovery {
             return;
         }
         StorePosition position = ClusterReassignment.reassign(data.database(), identity.clusterId());
-        WalRecovery.retireKeptWals(data.database().resolveSibling(""));
-        WalRecovery.retireKeptWals(data.sqlDatabases());
         stepHook.passed("database");
         StoppedMember member = log(data);
-        CommitGroupRecount.run(data, member, position.appliedIndex());
+        Map<Long, Long> firstMissing = CommitGroupRecount.run(data, member, position.appliedIndex());
         SurvivorChecksums.add(data, member, position.appliedIndex());
+        SurvivorWals.retire(data, member, position.appliedIndex(), firstMissing);
         // a directory without a log comes from a restore, which has skipped revisions already
         member.becomeSurvivor(
                 position.appliedIndex(),

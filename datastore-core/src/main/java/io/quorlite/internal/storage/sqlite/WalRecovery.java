@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 
 /**
@@ -16,8 +15,6 @@ import org.slf4j.Logger;
 public final class WalRecovery {
     private static final Logger log = Loggers.getLogger(WalRecovery.class);
 
-    private static final String KEPT = ".damaged-frames";
-
     private WalRecovery() {}
 
     /**
@@ -25,18 +22,16 @@ public final class WalRecovery {
      * commits that the recovery omitted, but it may also be much older than the database.
      */
     public static Path keptWal(Path file) {
-        return DatabaseFiles.sibling(file, KEPT);
+        return DatabaseFiles.sibling(file, ".damaged-frames");
     }
 
-    /** Renames the kept WALs in {@code directory}, so that no salvage reads commits that a new history has replaced. */
-    public static void retireKeptWals(Path directory) throws IOException {
-        if (Files.isDirectory(directory)) {
-            try (Stream<Path> files = Files.list(directory)) {
-                for (Path kept :
-                        files.filter(file -> file.toString().endsWith(KEPT)).toList()) {
-                    DurableFile.rename(kept, DatabaseFiles.sibling(kept, "-old"));
-                }
-            }
+    /** Renames the kept WAL of {@code file}, so that no salvage reads commits that a new history has replaced. */
+    public static void retireKeptWal(Path file) throws IOException {
+        Path kept = keptWal(file);
+        if (Files.exists(kept)) {
+            Path retired = DatabaseFiles.sibling(kept, "-old");
+            DurableFile.rename(kept, retired);
+            log.warn("{} may have commits that the new cluster abandons, so it is now {}", kept, retired);
         }
     }
 
