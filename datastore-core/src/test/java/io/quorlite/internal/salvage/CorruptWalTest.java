@@ -6,6 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreAccess;
 import io.quorlite.datastore.ReadLevel;
+import io.quorlite.internal.command.CommandCodec;
+import io.quorlite.internal.command.PageChunk;
+import io.quorlite.internal.command.Proposal;
+import io.quorlite.internal.command.RequestId;
+import io.quorlite.internal.raft.StoppedMember;
+import io.quorlite.internal.storage.directory.IdentityFile;
+import io.quorlite.internal.storage.directory.MemberIdentity;
 import io.quorlite.internal.storage.directory.StoppedDirectory;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
@@ -26,6 +33,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -195,6 +203,20 @@ class CorruptWalTest {
         try (Datastore store = SampleDirectory.open(parent.resolve("new"))) {
             assertThat(rows(store)).hasSize(1 + LATER.size()).startsWith(LARGE);
         }
+    }
+
+    @Test
+    void forcedRecoveryLeavesTheKeptWalIfTheLogStartsWithinTheMissingGroup() throws IOException {
+        FileDamage.replace(killed.resolve("db/sql/1.db-wal"), "original", "nriginal");
+        SampleDirectory.open(killed).close();
+        MemberIdentity identity = Objects.requireNonNull(IdentityFile.find(killed));
+        Proposal secondChunk = new Proposal(new RequestId(1, 0), new PageChunk(1, 2, 7, 1, Bytes.EMPTY, null));
+        new StoppedMember(killed.resolve("raft"), identity.self(), identity.initialMembers())
+                .becomeSurvivor(0, 0, List.of(CommandCodec.encode(List.of(secondChunk), 64)));
+
+        forceSingle(killed);
+
+        assertThat(killed.resolve("db/sql/1.db.damaged-frames")).exists();
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.quorlite.internal.storage.directory;
 
 import io.quorlite.internal.command.CommandCodec;
+import io.quorlite.internal.command.PageChunk;
 import io.quorlite.internal.command.Proposal;
 import io.quorlite.internal.command.SqlEntry;
 import io.quorlite.internal.raft.StoppedMember;
@@ -15,8 +16,9 @@ import java.util.Map;
 
 /**
  * The step of a recovery that hides kept WALs from later salvages, because the new cluster may replace their commits. A
- * database that the log does not continue gets no new commits and needs a salvage, so its WAL stays. Runs after the
- * steps that open the databases, since an opening may keep a WAL. Idempotent.
+ * database that is still incomplete after {@link CommitGroupRecount}, and that the log does not continue, gets no new
+ * commits and needs a salvage, so its WAL stays. Runs after the steps that open the databases, since an opening may
+ * keep a WAL. Idempotent.
  */
 final class SurvivorWals {
     private SurvivorWals() {}
@@ -33,7 +35,7 @@ final class SurvivorWals {
             member.read(0, (index, term, entry) -> {
                 for (Proposal proposal : CommandCodec.decode(entry)) {
                     SqlEntry group = SqlEntry.in(proposal.command(), term);
-                    if (group != null) {
+                    if (group != null && !(group instanceof PageChunk chunk && chunk.number() != 0)) {
                         needed.remove(group.database(), group.sequence());
                     }
                 }
