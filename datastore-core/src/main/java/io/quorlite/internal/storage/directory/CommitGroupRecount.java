@@ -60,7 +60,7 @@ final class CommitGroupRecount {
             if (missingGroups(each, storedCounts) > 0) {
                 log.warn(
                         "SQL database {} continues without its last {} commit groups (batches of transactions),"
-                                + " which only the lost members had",
+                                + " which neither its file nor the Raft log has",
                         Long.toHexString(each.getKey()),
                         missingGroups(each, storedCounts));
             }
