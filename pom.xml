@@ -5,7 +5,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.quorlite</groupId>
   <artifactId>quorlite-parent</artifactId>
-  <version>0.6.0-SNAPSHOT</version>
+  <version>0.7.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Quorlite</name>
   <description>A Raft-replicated, embedded SQLite datastore for the JVM with an etcd v3 API.</description>

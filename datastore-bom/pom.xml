@@ -6,7 +6,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.quorlite</groupId>
   <artifactId>datastore-bom</artifactId>
-  <version>0.6.0-SNAPSHOT</version>
+  <version>0.7.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Quorlite: BOM</name>
   <description>The bill of materials with the versions of Quorlite's libraries, for import into dependencyManagement.</description>

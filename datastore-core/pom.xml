@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.quorlite</groupId>
     <artifactId>quorlite-parent</artifactId>
-    <version>0.6.0-SNAPSHOT</version>
+    <version>0.7.0-SNAPSHOT</version>
   </parent>
   <artifactId>datastore-core</artifactId>
   <name>Quorlite: datastore core</name>

@@ -3,7 +3,7 @@
 name: quorlite
 
 x-node: &node
-  image: localhost/quorlite:0.6.0-SNAPSHOT
+  image: localhost/quorlite:0.7.0-SNAPSHOT
   pull_policy: never
   restart: unless-stopped
   user: "65532:65532"

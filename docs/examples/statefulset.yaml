@@ -54,7 +54,7 @@ spec:
                   matchLabels: {app.kubernetes.io/name: quorlite}
       containers:
         - name: quorlite
-          image: localhost/quorlite:0.6.0-SNAPSHOT
+          image: localhost/quorlite:0.7.0-SNAPSHOT
           imagePullPolicy: IfNotPresent
           command:
             - etcd

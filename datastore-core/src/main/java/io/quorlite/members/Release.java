@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record Release(int major, int minor) implements Comparable<Release> {
     /** This binary's release. It must match the version in the poms. */
-    public static final Release THIS = new Release(0, 6);
+    public static final Release THIS = new Release(0, 7);
 
     /**
      * Release 0.1, the first release. It stores no version information, so a member or cluster without a stored version

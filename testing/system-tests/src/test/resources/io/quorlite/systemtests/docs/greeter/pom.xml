@@ -11,7 +11,7 @@
       <dependency>
         <groupId>io.quorlite</groupId>
         <artifactId>datastore-bom</artifactId>
-        <version>0.6.0-SNAPSHOT</version>
+        <version>0.7.0-SNAPSHOT</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
