@@ -13,7 +13,8 @@ import java.util.function.LongSupplier;
  * storage.
  *
  * @param nanoClock a monotonic clock, in nanoseconds
- * @param random a source of random numbers that do not repeat across this member's process runs
+ * @param random a cryptographically secure source of random numbers, which also supplies the keys of SQL's random
+ *     functions
  * @param volumes reports the disk space of the member's directory
  */
 public record MemberEnvironment(

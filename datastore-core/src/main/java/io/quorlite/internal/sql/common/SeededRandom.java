@@ -1,10 +1,13 @@
 package io.quorlite.internal.sql.common;
 
+import java.util.function.LongSupplier;
+
 /**
  * The SplitMix64 random number generator (Steele, Lea, Flood 2014). A seed gives the same sequence on every member and
- * JDK. Not thread-safe, and not cryptographically secure.
+ * JDK, which the statement replication of release 0.2 requires. One number reveals all others, so every other statement
+ * uses {@link TransactionRandom}. Not thread-safe.
  */
-public final class SeededRandom {
+public final class SeededRandom implements LongSupplier {
     private static final long GOLDEN = 0x9e3779b97f4a7c15L;
 
     private long state;
@@ -21,15 +24,8 @@ public final class SeededRandom {
         return new SeededRandom(mixed(seed ^ mixed(ordinal)));
     }
 
-    /**
-     * Returns the generator for a read-only statement in a transaction. Such a statement runs on only one member, so
-     * its random numbers come from a different sequence than those of the replicated write statements.
-     */
-    public static SeededRandom ofQuery(long seed, int ordinal) {
-        return ofStatement(~seed, ordinal);
-    }
-
-    public long next() {
+    @Override
+    public long getAsLong() {
         state += GOLDEN;
         return mixed(state);
     }

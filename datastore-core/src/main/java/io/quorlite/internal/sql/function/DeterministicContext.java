@@ -1,9 +1,9 @@
 package io.quorlite.internal.sql.function;
 
-import io.quorlite.internal.sql.common.SeededRandom;
 import io.quorlite.internal.sql.common.SqlFailure;
 import io.quorlite.internal.sql.common.StatementLimits;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,14 +14,14 @@ public final class DeterministicContext {
     private long timeMillis;
     private long totalChanges;
     private long dataVersion;
-    private SeededRandom numbers = new SeededRandom(0);
+    private LongSupplier numbers = () -> 0; // for internal statements, such as integrity checks
     private boolean replicated;
     private int timeless;
     private @Nullable StatementLimits limits;
     private BooleanSupplier cancelled = () -> false;
 
     /** Sets the context for a query that runs only on this member. */
-    public void setForQuery(long timeMillis, SeededRandom numbers) {
+    public void setForQuery(long timeMillis, LongSupplier numbers) {
         set(timeMillis, numbers, false, 0);
     }
 
@@ -33,11 +33,11 @@ public final class DeterministicContext {
      * @param onEveryMember whether every member executes the statement, as in a cluster of version 0.2, instead of
      *     receiving the changed pages
      */
-    public void setForWrite(long timeMillis, SeededRandom numbers, int timeless, boolean onEveryMember) {
+    public void setForWrite(long timeMillis, LongSupplier numbers, int timeless, boolean onEveryMember) {
         set(timeMillis, numbers, onEveryMember, timeless);
     }
 
-    private void set(long time, SeededRandom random, boolean isReplicated, int clockFreeFunctions) {
+    private void set(long time, LongSupplier random, boolean isReplicated, int clockFreeFunctions) {
         timeMillis = time;
         numbers = random;
         replicated = isReplicated;
@@ -82,7 +82,7 @@ public final class DeterministicContext {
         return timeMillis;
     }
 
-    SeededRandom numbers() {
+    LongSupplier numbers() {
         return numbers;
     }
 

@@ -190,7 +190,7 @@ public final class SqlFunctions implements AutoCloseable {
      * built-in does the same.
      */
     private Long random() {
-        long randomBits = context.numbers().next();
+        long randomBits = context.numbers().getAsLong();
         return randomBits < 0 ? -(randomBits & Long.MAX_VALUE) : randomBits;
     }
 
@@ -201,7 +201,7 @@ public final class SqlFunctions implements AutoCloseable {
         byte[] blob = new byte[(int) Math.max(1, wanted)];
         long randomBits = 0;
         for (int i = 0; i < blob.length; i++) {
-            randomBits = i % Long.BYTES == 0 ? context.numbers().next() : randomBits >>> Byte.SIZE;
+            randomBits = i % Long.BYTES == 0 ? context.numbers().getAsLong() : randomBits >>> Byte.SIZE;
             blob[i] = (byte) randomBits;
         }
         return blob;
@@ -209,8 +209,8 @@ public final class SqlFunctions implements AutoCloseable {
 
     /** Returns a random (version 4) UUID. */
     private String uuid() {
-        long high = context.numbers().next() & 0xffffffffffff0fffL | 0x4000L;
-        long low = context.numbers().next() & 0x3fffffffffffffffL | 0x8000000000000000L;
+        long high = context.numbers().getAsLong() & 0xffffffffffff0fffL | 0x4000L;
+        long low = context.numbers().getAsLong() & 0x3fffffffffffffffL | 0x8000000000000000L;
         return new UUID(high, low).toString();
     }
 

@@ -79,7 +79,7 @@ public final class StatementApplier {
             throws SQLException {
         StatementRecorder results = new StatementRecorder(transaction.seed(), groupMillis, baseHash);
         writer.savepoint(); // match the leader: some virtual tables write at each savepoint
-        int ordinal = 0;
+        int ordinal = 0; // selects the random numbers that release 0.2 gave the statement
         for (SqlStatement statement : transaction.statements()) {
             writer.restoreSessionState(statement.sessionState());
             writer.context()

@@ -35,7 +35,6 @@ final class SessionReads {
     private @Nullable ReadConnection<SqlReader> snapshot; // the open transaction's read connection
     private long sequence = ScheduledTransaction.NO_SEQUENCE;
     private final List<UnreadRows> unread = new ArrayList<>(); // the open cursors on that read connection
-    private int queries; // counts read-only queries, so that each gets different random numbers
     private final Object cancelLock = new Object();
     private @Nullable SqlReader activeReader; // the reader that cancel() interrupts; guarded by cancelLock
 
@@ -160,7 +159,7 @@ final class SessionReads {
             throws SqlFailure {
         List<SqlResult> results = new ArrayList<>(parameterSets.size());
         for (List<SqlValue> parameters : parameterSets) {
-            SqlRows rows = reader.query(traits, parameters, millis.getAsLong(), queries++);
+            SqlRows rows = reader.query(traits, parameters, millis.getAsLong());
             results.add(result(open, rows));
             if (rows != null && rows.unread() != null) {
                 unread.removeIf(UnreadRows::isClosed);
@@ -238,7 +237,7 @@ final class SessionReads {
             if (parameterSets.size() != 1) {
                 return executeAndRecord(only, taken.reader(), sql, traits, parameterSets);
             }
-            SqlRows rows = taken.reader().query(traits, parameterSets.get(0), millis.getAsLong(), 0);
+            SqlRows rows = taken.reader().query(traits, parameterSets.get(0), millis.getAsLong());
             rest = rows == null ? null : rows.unread();
             if (rest != null) {
                 rest.whenClosed(readers.keep(taken));
@@ -279,7 +278,7 @@ final class SessionReads {
     private ReadConnection<SqlReader> borrowLatest(TransactionTranscript current, boolean replayable)
             throws SqlFailure {
         ReadConnection<SqlReader> taken = readers.borrow(abort, replayable);
-        taken.reader().lendTo(current.seed(), current.sessionState());
+        taken.reader().lendTo(current.random(), current.sessionState());
         taken.reader().setDataVersion(current.ownCommits());
         taken.reader().limits().setAccount(account);
         activate(taken.reader());

@@ -59,7 +59,7 @@ public final class TransactionRunner implements AutoCloseable {
      *
      * @param barrier awaited before a read takes its snapshot
      * @param millis the wall clock
-     * @param seeds supplies random seeds that do not repeat
+     * @param seeds a cryptographically secure source of random numbers
      */
     public TransactionRunner(
             SqlReaders readers,
@@ -176,7 +176,7 @@ public final class TransactionRunner implements AutoCloseable {
             return open == null ? describeInOwnTransaction(sql) : leader.describe(write(open, false), sql);
         }
         return open == null
-                ? reads.describe(new TransactionTranscript(0, sessionState, account), sql)
+                ? reads.describe(new TransactionTranscript(() -> 0, sessionState, account), sql)
                 : reads.snapshot(open, readOnly).describe(sql);
     }
 
@@ -380,7 +380,7 @@ public final class TransactionRunner implements AutoCloseable {
     }
 
     private TransactionTranscript newTranscript() {
-        TransactionTranscript created = new TransactionTranscript(seeds.getAsLong(), sessionState, account);
+        TransactionTranscript created = new TransactionTranscript(seeds, sessionState, account);
         created.setOwnCommits(ownCommits);
         return created;
     }

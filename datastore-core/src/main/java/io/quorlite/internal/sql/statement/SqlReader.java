@@ -4,11 +4,11 @@ import io.quorlite.internal.command.SqlStatement.SessionState;
 import io.quorlite.internal.command.SqlValue;
 import io.quorlite.internal.sql.common.ChangeCounter;
 import io.quorlite.internal.sql.common.OwnCommits;
-import io.quorlite.internal.sql.common.SeededRandom;
 import io.quorlite.internal.sql.common.SessionMemory;
 import io.quorlite.internal.sql.common.SqlFailure;
 import io.quorlite.internal.sql.common.SqliteError;
 import io.quorlite.internal.sql.common.StatementLimits;
+import io.quorlite.internal.sql.common.TransactionRandom;
 import io.quorlite.internal.sql.function.CollationGuard;
 import io.quorlite.internal.sql.function.DeterministicContext;
 import io.quorlite.internal.sql.function.SqlExtensions;
@@ -56,7 +56,7 @@ public final class SqlReader implements StatementExecutor, AutoCloseable {
     private boolean replayable;
     private long state = ChangeCounter.UNKNOWN; // the data version of the open read transaction, if it can be reused
     private long sequence;
-    private long seed;
+    private TransactionRandom random = new TransactionRandom(() -> 0); // replaced before a client's statement runs
     private SessionState sessionState = new SessionState(0, 0);
     private boolean running; // guarded by context
     private long cancelledChecks; // guarded by context
@@ -134,11 +134,11 @@ public final class SqlReader implements StatementExecutor, AutoCloseable {
     /**
      * Sets the state of the client session that borrows this connection.
      *
-     * @param transactionSeed the seed of all random values in the session's transaction
+     * @param transactionRandom the random numbers of the session's transaction
      * @param restoredState the session's values of {@code last_insert_rowid()} and {@code changes()}
      */
-    public void lendTo(long transactionSeed, SessionState restoredState) {
-        seed = transactionSeed;
+    public void lendTo(TransactionRandom transactionRandom, SessionState restoredState) {
+        random = transactionRandom;
         sessionState = restoredState;
         context.setTotalChanges(restoredState.totalChanges());
     }
@@ -264,19 +264,18 @@ public final class SqlReader implements StatementExecutor, AutoCloseable {
     /**
      * Starts a query and reads its first page of rows.
      *
-     * @param ordinal the statement's position in its transaction
      * @return the rows, or null if the statement has no result set
      */
-    public @Nullable SqlRows query(StatementTraits traits, List<SqlValue> parameters, long nowMillis, int ordinal)
+    public @Nullable SqlRows query(StatementTraits traits, List<SqlValue> parameters, long nowMillis)
             throws SqlFailure {
-        return onSafeStack(traits.sql(), () -> Optional.ofNullable(beginQuery(traits, parameters, nowMillis, ordinal)))
+        return onSafeStack(traits.sql(), () -> Optional.ofNullable(beginQuery(traits, parameters, nowMillis)))
                 .orElse(null);
     }
 
-    private @Nullable SqlRows beginQuery(StatementTraits traits, List<SqlValue> parameters, long nowMillis, int ordinal)
+    private @Nullable SqlRows beginQuery(StatementTraits traits, List<SqlValue> parameters, long nowMillis)
             throws SqlFailure {
         statements.requireParameters(traits, parameters);
-        SeededRandom numbers = SeededRandom.ofQuery(seed, ordinal);
+        LongSupplier numbers = random.ofNextStreamedQuery();
         Optional<PreparedStatements.Open> query = run(
                 traits,
                 nowMillis,
@@ -302,7 +301,7 @@ public final class SqlReader implements StatementExecutor, AutoCloseable {
      * Runs {@code query}, which starts an SQL query or reads its rows, under the memory and temporary file limits for
      * client statements. Another thread may {@link #interrupt} it.
      */
-    <T> T run(StatementTraits traits, long nowMillis, SeededRandom numbers, Query<T> query) throws SqlFailure {
+    <T> T run(StatementTraits traits, long nowMillis, LongSupplier numbers, Query<T> query) throws SqlFailure {
         requireTransaction();
         context.setForQuery(nowMillis, numbers);
         setRunning(true);
@@ -343,7 +342,7 @@ public final class SqlReader implements StatementExecutor, AutoCloseable {
             state = ChangeCounter.UNKNOWN; // another client must not reuse a transaction with this client's savepoint
         }
         RowSink.Buffer resultRows = new RowSink.Buffer(limits.account());
-        run(traits, nowMillis, SeededRandom.ofQuery(seed, ordinal), () -> {
+        run(traits, nowMillis, random.ofQuery(ordinal), () -> {
             statements.run(traits.sql(), parameters, resultRows);
             return true;
         });

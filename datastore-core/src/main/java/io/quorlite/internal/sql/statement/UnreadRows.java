@@ -1,12 +1,12 @@
 package io.quorlite.internal.sql.statement;
 
-import io.quorlite.internal.sql.common.SeededRandom;
 import io.quorlite.internal.sql.common.SessionMemory;
 import io.quorlite.internal.sql.common.SqlFailure;
 import io.quorlite.jdbc.session.Column;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,7 +18,7 @@ public final class UnreadRows {
     private final StatementTraits traits;
     private final PreparedStatements.Open query;
     private final long startMillis;
-    private final SeededRandom numbers;
+    private final LongSupplier numbers;
     private @Nullable Object @Nullable [] next; // read one row ahead, to recognize the last page
     private Runnable whenClosed = () -> {};
     private boolean failed;
@@ -35,7 +35,7 @@ public final class UnreadRows {
             StatementTraits traits,
             PreparedStatements.Open query,
             long startMillis,
-            SeededRandom numbers) {
+            LongSupplier numbers) {
         this.traits = traits;
         this.reader = reader;
         this.query = query;

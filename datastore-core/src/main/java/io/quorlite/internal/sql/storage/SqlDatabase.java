@@ -65,7 +65,7 @@ public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
      * @param outcomeNanosMax how long a client waits for replication before the outcome is reported as unknown
      * @param statementNanosMax the timeout of a client's statement in a write transaction
      * @param millis the wall clock
-     * @param seeds supplies random seeds that do not repeat on any member
+     * @param seeds a cryptographically secure source of random numbers
      * @param writeRejection supplies the reason why writes are currently rejected, or null if they are accepted
      * @param threads runs slow tasks, at most two at a time for each database
      * @param fatal called with a disk error, after which the member must stop

@@ -1,7 +1,6 @@
 package io.quorlite.internal.sql.storage;
 
 import io.quorlite.internal.sql.common.CommitGroupPosition;
-import io.quorlite.internal.sql.common.SeededRandom;
 import io.quorlite.internal.sql.common.SqliteError;
 import io.quorlite.internal.sql.function.DeterministicContext;
 import io.quorlite.internal.sql.function.SqlExtensions;
@@ -80,7 +79,6 @@ public final class SqlFile {
 
     private static long verifyTrees(Path file, Throttle throttle) {
         DeterministicContext context = new DeterministicContext();
-        context.setForQuery(0, SeededRandom.ofQuery(0, 0));
         try (Connection connection = DatabaseCopies.open(file, throttle);
                 SqlFunctions functions = SqlFunctions.on(connection, context)) {
             long groupCount = CommitGroupTable.read(connection).sequence();

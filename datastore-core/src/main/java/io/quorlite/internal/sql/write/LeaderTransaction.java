@@ -327,7 +327,7 @@ public final class LeaderTransaction implements StatementExecutor {
     private SqlResult query(StatementTraits traits, List<SqlValue> parameters, long nowMillis, int ordinal)
             throws SQLException, SqlFailure {
         writer.restoreSessionState(traits.readsSessionState() ? sessionState : null);
-        writer.context().setForQuery(nowMillis, SeededRandom.ofQuery(transcript.seed(), ordinal));
+        writer.context().setForQuery(nowMillis, transcript.random().ofQuery(ordinal));
         RowSink.Buffer resultRows = new RowSink.Buffer(writer.limits().account());
         beginStatement(traits);
         try {
@@ -418,7 +418,9 @@ public final class LeaderTransaction implements StatementExecutor {
         writer.context()
                 .setForWrite(
                         nowMillis,
-                        SeededRandom.ofStatement(transcript.seed(), writes++),
+                        recorder == null
+                                ? transcript.random().ofWrite(writes++)
+                                : SeededRandom.ofStatement(transcript.seed(), writes++),
                         traits.clockFreeFunctions(),
                         recorder != null);
         beginStatement(traits);

@@ -5,14 +5,17 @@ import io.quorlite.internal.command.SqlStatement.SessionState;
 import io.quorlite.internal.command.SqlValue;
 import io.quorlite.internal.sql.common.OwnCommits;
 import io.quorlite.internal.sql.common.ResultHash;
+import io.quorlite.internal.sql.common.SeededRandom;
 import io.quorlite.internal.sql.common.SessionMemory;
 import io.quorlite.internal.sql.common.SqlFailure;
 import io.quorlite.internal.sql.common.SqliteError;
+import io.quorlite.internal.sql.common.TransactionRandom;
 import io.quorlite.internal.sql.statement.SqlResult;
 import io.quorlite.internal.sql.statement.StatementExecutor;
 import io.quorlite.jdbc.session.internal.HeapBudget;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +34,7 @@ public final class TransactionTranscript {
     private record RecordedStatement(String sql, List<SqlValue> parameters, long timeMillis, boolean rowids) {}
 
     private final long seed;
+    private final TransactionRandom random;
     private final SessionState sessionState;
     private final SessionMemory.Account account;
     private final List<RecordedStatement> statements = new ArrayList<>();
@@ -44,21 +48,28 @@ public final class TransactionTranscript {
     private volatile String preemption = "";
 
     /**
-     * Creates an empty transcript with no memory limit.
+     * Creates an empty transcript with no memory limit. Its random numbers follow from {@code seed}, so it must not run
+     * a client's statements.
      *
-     * @param seed the seed of all random values in the transaction
      * @param sessionState the session's {@code last_insert_rowid()} and {@code changes()} at the start
      */
     TransactionTranscript(long seed, SessionState sessionState) {
-        this(seed, sessionState, SessionMemory.unlimited());
+        this(seed, new TransactionRandom(new SeededRandom(seed)), sessionState, SessionMemory.unlimited());
     }
 
     /**
      * Creates an empty transcript.
      *
+     * @param seeds a cryptographically secure source of random numbers
      * @param account charged for the transaction's statements and results
      */
-    public TransactionTranscript(long seed, SessionState sessionState, SessionMemory.Account account) {
+    public TransactionTranscript(LongSupplier seeds, SessionState sessionState, SessionMemory.Account account) {
+        this(seeds.getAsLong(), new TransactionRandom(seeds), sessionState, account);
+    }
+
+    private TransactionTranscript(
+            long seed, TransactionRandom random, SessionState sessionState, SessionMemory.Account account) {
+        this.random = random;
         this.account = account;
         this.seed = seed;
         this.sessionState = sessionState;
@@ -86,8 +97,13 @@ public final class TransactionTranscript {
         return ownCommits;
     }
 
-    public long seed() {
+    /** Returns the random number that identifies the transaction in the log, and seeds its replicated statements. */
+    long seed() {
         return seed;
+    }
+
+    public TransactionRandom random() {
+        return random;
     }
 
     public SessionState sessionState() {
@@ -205,7 +221,8 @@ public final class TransactionTranscript {
                     "the transaction was rolled back to let other writers run, and cannot be replayed because it is large or uses TEMP objects or connection settings; retry it"
                             + preemption);
         }
-        TransactionTranscript replayed = new TransactionTranscript(seed, sessionState);
+        TransactionTranscript replayed =
+                new TransactionTranscript(seed, random, sessionState, SessionMemory.unlimited());
         for (RecordedStatement statement : statements) {
             replayed.setReturnRowids(statement.rowids);
             long usedBytes = charged.usedBytes();

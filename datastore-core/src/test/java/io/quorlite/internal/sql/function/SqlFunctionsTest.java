@@ -123,7 +123,7 @@ class SqlFunctionsTest {
             statement.executeUpdate("CREATE TRIGGER r AFTER INSERT ON t BEGIN UPDATE t SET d = datetime('now'); END");
             statement.executeUpdate("INSERT INTO t(d) VALUES (1)");
         }
-        long drawn = new SeededRandom(7).next();
+        long drawn = new SeededRandom(7).getAsLong();
         assertThat(ask("(SELECT a || b || d FROM t WHERE date(a) = '2026-09-21')"))
                 .isEqualTo("2026-09-21 14:15:23" + (drawn < 0 ? -(drawn & Long.MAX_VALUE) : drawn)
                         + "2026-09-21 14:15:23");

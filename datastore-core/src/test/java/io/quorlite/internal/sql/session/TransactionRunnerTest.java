@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorlite.internal.command.SqlValue;
 import io.quorlite.internal.raft.memory.MemoryGroup;
+import io.quorlite.internal.sql.common.SeededRandom;
 import io.quorlite.internal.sql.common.SqlFailure;
 import io.quorlite.internal.sql.common.SqlFailure.Kind;
 import io.quorlite.internal.sql.statement.SqlResult;
@@ -15,8 +16,11 @@ import io.quorlite.replication.PeerAddress;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
@@ -104,6 +108,38 @@ public class TransactionRunnerTest {
         run(one, "UPDATE t SET b = b + 2 WHERE a = 1");
         one.commit();
         assertThat(run(one, "SELECT group_concat(b) FROM t")).isEqualTo("12,21");
+    }
+
+    @Test
+    void randomValueDoesNotRevealTheNext() throws Exception {
+        for (String sql :
+                List.of("SELECT hex(randomblob(16))", "INSERT INTO u VALUES (randomblob(16)) RETURNING hex(x)")) {
+            ByteBuffer blob =
+                    ByteBuffer.wrap(HexFormat.of().parseHex(run(one, sql))).order(ByteOrder.LITTLE_ENDIAN);
+
+            assertThat(new SeededRandom(splitMixState(blob.getLong())).getAsLong())
+                    .as(sql)
+                    .isNotEqualTo(blob.getLong());
+        }
+    }
+
+    /** Inverts {@link SeededRandom#mixed}. */
+    private static long splitMixState(long output) {
+        long z = (output ^ output >>> 31 ^ output >>> 62) * 0x319642b2d24d8ec3L;
+        z = (z ^ z >>> 27 ^ z >>> 54) * 0x96de1b173f119089L;
+        long state = z ^ z >>> 30 ^ z >>> 60;
+        assertThat(SeededRandom.mixed(state)).isEqualTo(output);
+        return state;
+    }
+
+    @Test
+    void streamedAndBufferedQueriesGetDifferentRandomValues() throws Exception {
+        one.setReadOnly(true);
+        one.begin(false);
+        String streamed = run(one, "SELECT uuid()");
+        one.setBufferResults(true);
+
+        assertThat(run(one, "SELECT uuid()")).isNotEqualTo(streamed);
     }
 
     @Test

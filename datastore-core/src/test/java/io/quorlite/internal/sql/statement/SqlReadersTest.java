@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorlite.internal.command.SqlStatement.SessionState;
 import io.quorlite.internal.sql.common.SqlFailure;
+import io.quorlite.internal.sql.common.TransactionRandom;
 import io.quorlite.internal.sql.function.SqlExtensions;
 import io.quorlite.internal.sql.write.SqlTables;
 import io.quorlite.internal.storage.sqlite.ReadConnection;
@@ -56,8 +57,8 @@ class SqlReadersTest {
     }
 
     private static long count(SqlReader reader) throws SqlFailure {
-        reader.lendTo(0, new SessionState(0, 0));
-        SqlRows rows = reader.query(reader.traits("SELECT count(*) FROM t"), List.of(), 0, 0);
+        reader.lendTo(new TransactionRandom(() -> 0), new SessionState(0, 0));
+        SqlRows rows = reader.query(reader.traits("SELECT count(*) FROM t"), List.of(), 0);
         return (Long) Objects.requireNonNull(rows).rows().get(0)[0];
     }
 
