@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 public final class QuorliteDataSource implements DataSource {
     private final SessionSource database;
     private final DriverOptions options;
+    private final Initializer initializer;
     private volatile int loginTimeoutSeconds;
 
     /**
@@ -50,6 +51,11 @@ public final class QuorliteDataSource implements DataSource {
     }
 
     QuorliteDataSource(SessionSource database, DriverOptions options) {
+        this(database, options, connection -> {});
+    }
+
+    private QuorliteDataSource(SessionSource database, DriverOptions options, Initializer initializer) {
+        this.initializer = initializer;
         this.database = database;
         this.options = options;
     }
@@ -77,6 +83,23 @@ public final class QuorliteDataSource implements DataSource {
         return with(options.transaction().immediate(true));
     }
 
+    /** A step that prepares each new connection, as a connection pool's settings do. */
+    @FunctionalInterface
+    public interface Initializer {
+        void initialize(Connection connection) throws SQLException;
+    }
+
+    /**
+     * Returns a data source for the same database that also runs {@code step} on each new connection. If the step
+     * fails, {@code getConnection()} closes the connection and throws the step's exception.
+     */
+    public QuorliteDataSource initializing(Initializer step) {
+        return new QuorliteDataSource(database, options, connection -> {
+            initializer.initialize(connection);
+            step.initialize(connection);
+        });
+    }
+
     /**
      * Returns a listener for the changes of these tables or views, or of the whole database if none is named. Does not
      * connect. The member must run release 0.5 or later.
@@ -88,11 +111,22 @@ public final class QuorliteDataSource implements DataSource {
     }
 
     private QuorliteDataSource with(Transaction changed) {
-        return new QuorliteDataSource(database, options.with(changed));
+        return new QuorliteDataSource(database, options.with(changed), initializer);
     }
 
     @Override
     public Connection getConnection() throws SQLException {
+        Connection connection = connect();
+        try {
+            initializer.initialize(connection);
+            return connection;
+        } catch (SQLException | RuntimeException e) {
+            connection.close();
+            throw e;
+        }
+    }
+
+    private Connection connect() throws SQLException {
         try {
             Session session = database.open();
             options.initialize(session);

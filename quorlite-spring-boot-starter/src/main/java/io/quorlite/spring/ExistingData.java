@@ -14,7 +14,6 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.springframework.beans.factory.ObjectFactory;
 import org.springframework.beans.factory.annotation.AnnotatedBeanDefinition;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -22,13 +21,14 @@ import org.springframework.beans.factory.config.InstantiationAwareBeanPostProces
 import org.springframework.boot.autoconfigure.condition.ConditionEvaluationReport;
 import org.springframework.context.annotation.Condition;
 import org.springframework.context.annotation.ConditionContext;
+import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 import org.springframework.core.type.MethodMetadata;
 import org.springframework.util.ClassUtils;
 
 /**
- * The guard that keeps an application on its data in Quorlite although it configures another data source, which release
- * 0.5 ignored. This is no bean condition, because only a running node knows what its cluster holds.
+ * The guard that stops an application whose tables are in Quorlite from silently starting on another data source. This
+ * is no bean condition, because only a running node knows what its cluster holds.
  */
 record ExistingData(ConfigurableListableBeanFactory beans) implements InstantiationAwareBeanPostProcessor {
     private static final Logger LOG = Loggers.getLogger(ExistingData.class);
@@ -61,20 +61,6 @@ record ExistingData(ConfigurableListableBeanFactory beans) implements Instantiat
         return method == null ? "" : method.getDeclaringClassName();
     }
 
-    /**
-     * Creates the guard, and lets beans inject a kept data source as a {@link QuorliteDataSource}, although Spring Boot
-     * declares the class of a pool.
-     */
-    static ExistingData register(ConfigurableListableBeanFactory beans) {
-        // Spring ignores a result of another class. A bean that Spring finds by its type must not be offered twice.
-        ObjectFactory<Object> kept =
-                () -> isDeclaredByBoot(beans) && beans.getBeanNamesForType(QuorliteDataSource.class).length == 0
-                        ? beans.getBean(BEAN)
-                        : new Object();
-        beans.registerResolvableDependency(QuorliteDataSource.class, kept);
-        return new ExistingData(beans);
-    }
-
     private static boolean isDeclaredByBoot(ConfigurableListableBeanFactory beans) {
         return beans.containsBeanDefinition(BEAN)
                 && declarer(beans.getBeanDefinition(BEAN)).startsWith("org.springframework.boot.");
@@ -87,6 +73,13 @@ record ExistingData(ConfigurableListableBeanFactory beans) implements Instantiat
         }
         QuorliteNode node = beans.getBean(QuorliteNode.class);
         QuorliteProperties properties = beans.getBean(QuorliteProperties.class);
+        Environment environment = beans.getBean(Environment.class);
+        String url = environment.getProperty(
+                "spring.datasource.hikari.jdbc-url", environment.getProperty("spring.datasource.url", ""));
+        if (url.replaceFirst("\\?.*", "")
+                .equals(node.store().databases().source(properties.database()).url())) {
+            return null; // a pool for Quorlite's database
+        }
         boolean hasTables = hasTables(node.store().databases(), properties.database());
         // The key makes the decision final, so that tables which appear later cannot take the application off its
         // database.
@@ -107,11 +100,10 @@ record ExistingData(ConfigurableListableBeanFactory beans) implements Instantiat
             node.store().put(Op.Put.of(decided, Bytes.utf8("true"))).join();
             return null;
         }
-        LOG.warn(
-                "spring.datasource.url is ignored, because Quorlite's database {} has this application's tables."
-                        + " Remove the URL; or, to use it, set quorlite.database to an unused name",
-                properties.database());
-        return properties.dataSource(node);
+        throw new StartFailure("spring.datasource configures another data source, but Quorlite's database "
+                + properties.database() + " has this application's tables.\nTo keep using those tables, remove"
+                + " spring.datasource.url, hikari.jdbc-url and jndi-name. To use the other data source, set"
+                + " quorlite.database to an unused name.");
     }
 
     private static boolean hasTables(Databases databases, String name) {

@@ -26,6 +26,7 @@ import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.Environment;
 
 /**
  * The beans of an embedded node. Beans of the type {@code Consumer<QuorliteNode.Builder>} can add settings and SQL
@@ -105,13 +106,13 @@ public final class QuorliteAutoConfiguration {
                 "org.springframework.boot.autoconfigure.jdbc.JdbcConnectionDetails",
                 "org.springframework.boot.jdbc.autoconfigure.JdbcConnectionDetails"
             })
-    QuorliteDataSource dataSource(QuorliteNode node, QuorliteProperties properties) {
-        return properties.dataSource(node);
+    QuorliteDataSource dataSource(QuorliteNode node, QuorliteProperties properties, Environment environment) {
+        return properties.dataSource(node, new DataSourceSettings(environment));
     }
 
     @Bean
     static ExistingData quorliteExistingData(ConfigurableListableBeanFactory beans) {
-        return ExistingData.register(beans);
+        return new ExistingData(beans);
     }
 
     @Bean

@@ -6,11 +6,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
-/** The properties that {@code docs/guides/embedding.md} describes. */
+/** The properties that {@code docs/guides/spring.md} describes. */
 @ConfigurationProperties("quorlite")
 record QuorliteProperties(
         @DefaultValue("true") boolean enabled,
@@ -33,13 +34,27 @@ record QuorliteProperties(
         IMMEDIATE
     }
 
-    QuorliteDataSource dataSource(QuorliteNode node) {
-        Map<String, String> driver = new HashMap<>(Map.of("transaction_mode", transactionMode.name()));
-        // Spring binds QUORLITE_OPTIONS_DATE_CLASS as date.class.
-        options.forEach((key, value) -> driver.put(key.replaceAll("[.-]", "_"), value));
+    QuorliteDataSource dataSource(QuorliteNode node, DataSourceSettings spring) {
         var source = StartFailure.naming(
                 "quorlite.database", () -> node.store().databases().source(database));
-        return StartFailure.naming("quorlite.options", () -> new QuorliteDataSource(source, driver));
+        Map<String, Map<String, String>> byProperty = new TreeMap<>(spring.driverOptions());
+        byProperty.put("quorlite.options", options);
+        Map<String, String> driver = new HashMap<>();
+        byProperty.forEach((property, values) -> {
+            // Spring binds QUORLITE_OPTIONS_FOREIGN_KEYS as foreign.keys, and lists the source that prevails first.
+            Map<String, String> own = new HashMap<>();
+            values.forEach((key, value) ->
+                    own.putIfAbsent(key.startsWith("jdbc.") ? key : key.replaceAll("[.-]", "_"), value));
+            own.forEach((option, value) -> {
+                if (!driver.computeIfAbsent(option, unset -> value).equals(value)) {
+                    throw new StartFailure(property + "." + option
+                            + " contradicts another property that sets this option of the driver; remove one of them");
+                }
+            });
+            StartFailure.naming(property, () -> new QuorliteDataSource(source, driver));
+        });
+        driver.putIfAbsent("transaction_mode", transactionMode.name());
+        return spring.applyTo(new QuorliteDataSource(source, driver));
     }
 
     QuorliteNode.Builder builder() {

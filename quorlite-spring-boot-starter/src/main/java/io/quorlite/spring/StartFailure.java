@@ -24,7 +24,11 @@ final class StartFailure extends IllegalStateException {
             "a shorter --data-dir", "a shorter quorlite.directory",
             "node-agent ", "quorlite ");
 
-    private StartFailure(String message, Exception cause) {
+    StartFailure(String message) {
+        super(message);
+    }
+
+    StartFailure(String message, Exception cause) {
         super(message, cause);
     }
 

@@ -12,8 +12,8 @@ import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.type.AnnotationMetadata;
 
 /**
- * The auto-configuration for {@code AutoConfigureTestDatabase}, which test slices include. It makes a temporary node
- * the test database.
+ * The auto-configuration for each annotation with which a test slice gets a data source, such as
+ * {@code AutoConfigureJdbc}. It makes a temporary node the test database.
  */
 @AutoConfiguration(
         after = QuorliteAutoConfiguration.class,

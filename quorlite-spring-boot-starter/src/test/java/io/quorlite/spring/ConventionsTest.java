@@ -22,12 +22,10 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,8 +35,11 @@ import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.jdbc.DataSourceAutoConfiguration;
 import org.springframework.boot.context.properties.bind.DataObjectPropertyName;
 import org.springframework.boot.diagnostics.FailureAnalysis;
+import org.springframework.boot.test.autoconfigure.data.jdbc.AutoConfigureDataJdbc;
+import org.springframework.boot.test.autoconfigure.jdbc.AutoConfigureJdbc;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.core.env.MapPropertySource;
+import org.springframework.jdbc.core.JdbcTemplate;
 
 @Full
 @RealTime
@@ -50,20 +51,16 @@ class ConventionsTest {
     Path folder;
 
     @ImportAutoConfiguration({QuorliteAutoConfiguration.class, DataSourceAutoConfiguration.class})
-    static class Application {
-        /** The bean that was injected by its class before any other bean had needed a data source. */
-        final @Nullable QuorliteDataSource injected;
-
-        Application(Optional<QuorliteDataSource> source) {
-            injected = source.orElse(null);
-        }
-    }
+    static class Application {}
 
     private static AnnotationConfigApplicationContext start(List<String> common, String... properties) {
-        Map<String, Object> all = new HashMap<>(Map.of("spring.datasource.type", "org.sqlite.SQLiteDataSource"));
+        Map<String, Object> all = new HashMap<>();
         Stream.concat(common.stream(), Stream.of(properties))
                 .map(line -> line.split("=", 2))
                 .forEach(pair -> all.put(pair[0].startsWith("spring") ? pair[0] : "quorlite." + pair[0], pair[1]));
+        if (URL.endsWith("=" + all.get("spring.datasource.url"))) {
+            all.put("spring.datasource.type", "org.sqlite.SQLiteDataSource");
+        }
         var context = new AnnotationConfigApplicationContext();
         context.getEnvironment().getPropertySources().addFirst(new MapPropertySource("test", all));
         context.register(Application.class);
@@ -76,6 +73,7 @@ class ConventionsTest {
         return List.of(
                 "directory=" + folder.resolve("data"),
                 "init=true",
+                "name=a",
                 "settings.listen.peer=127.0.0.1:" + ports.get(0),
                 "settings.listen.admin=127.0.0.1:" + ports.get(1));
     }
@@ -121,11 +119,10 @@ class ConventionsTest {
     }
 
     @Test
-    void usesAnExplicitUrlUnlessQuorliteHadTheDataFirst() throws Exception {
+    void usesAnExplicitUrlAndRefusesItIfQuorliteHadTheDataFirst() throws Exception {
         List<String> production = production();
         try (var app = start(production, URL)) {
             assertThat(app.getBean(DataSource.class)).isNotInstanceOf(QuorliteDataSource.class);
-            assertThat(app.getBean(Application.class).injected).isNull();
             Databases databases = app.getBean(QuorliteNode.class).store().databases();
             createTable(databases.dataSource("app"));
             createTable(databases.dataSource("earlier"));
@@ -133,16 +130,24 @@ class ConventionsTest {
         try (var app = start(production, URL)) {
             assertThat(app.getBean(DataSource.class)).isNotInstanceOf(QuorliteDataSource.class);
         }
-        try (var app = start(production, URL, "database=earlier")) {
-            assertThat(app.getBean(DataSource.class))
-                    .isSameAs(app.getBean(Application.class).injected)
-                    .isSameAs(app.getBean(QuorliteDataSource.class))
-                    .isSameAs(app.getBeanFactory().createBean(Application.class).injected);
+        assertThatThrownBy(() -> start(production, URL, "database=earlier").close())
+                .hasStackTraceContaining("database earlier has this application's tables");
+        try (var app = start(
+                production,
+                "database=earlier",
+                "spring.datasource.type=org.springframework.jdbc.datasource.SimpleDriverDataSource",
+                "spring.datasource.driver-class-name=io.quorlite.jdbc.QuorliteDriver",
+                "spring.datasource.url=jdbc:quorlite:embedded:a/earlier?create=false")) {
+            assertThat(new JdbcTemplate(app.getBean(DataSource.class)).queryForList("SELECT * FROM item"))
+                    .isEmpty();
             assertThatThrownBy(() -> start(production)).hasMessageContaining("quorlite.directory");
             assertThatThrownBy(() -> start(production, "directory=" + folder.resolve("other")))
                     .hasMessageContaining("quorlite.settings.listen");
         }
-        assertThatThrownBy(() -> start(production, "spring.datasource.hikari.jdbc-url=jdbc:sqlite::memory:")
+        assertThatThrownBy(() -> start(
+                                production,
+                                "spring.datasource.type=org.sqlite.SQLiteDataSource",
+                                "spring.datasource.hikari.jdbc-url=jdbc:sqlite::memory:")
                         .close())
                 .hasStackTraceContaining("Failed to determine");
         try (var app = start(production, URL, "enabled=false")) {
@@ -171,6 +176,26 @@ class ConventionsTest {
                     .doesNotContain("()", " --");
             assertThat(report.getCause().getCause()).isNotNull();
         });
+    }
+
+    @AutoConfigureJdbc
+    static class JdbcSlice {}
+
+    @AutoConfigureDataJdbc
+    static class DataJdbcSlice {}
+
+    @ParameterizedTest
+    @ValueSource(classes = {JdbcSlice.class, DataJdbcSlice.class})
+    void sliceGetsATemporaryNode(Class<?> slice) throws Exception {
+        try (var context = new AnnotationConfigApplicationContext()) {
+            context.getEnvironment()
+                    .getPropertySources()
+                    .addFirst(new MapPropertySource("test", Map.of("quorlite.directory", folder.toString())));
+            context.register(slice);
+            context.refresh();
+            createTable(context.getBean(QuorliteDataSource.class));
+        }
+        assertThat(folder).isEmptyDirectory();
     }
 
     @Test
