@@ -94,7 +94,7 @@ class PoolFailoverTest {
 
     private static HikariDataSource pool(EtcdServer first, EtcdServer second) {
         HikariConfig config = new HikariConfig();
-        config.setJdbcUrl("jdbc:quorlite://127.0.0.1:%d,127.0.0.1:%d/app?preferLeader=false"
+        config.setJdbcUrl("jdbc:quorlite://127.0.0.1:%d,127.0.0.1:%d/app?create=true&preferLeader=false"
                 .formatted(first.port(), second.port()));
         config.setAutoCommit(false);
         return new HikariDataSource(config);

@@ -27,7 +27,7 @@ class ReportedRoleTest {
         try (TestCluster cluster = TestCluster.startThree();
                 EtcdServer leader = serve(cluster.leader());
                 EtcdServer follower = serve(cluster.follower())) {
-            String url = "jdbc:quorlite://127.0.0.1:%d,127.0.0.1:%d/app?connectTimeout=100"
+            String url = "jdbc:quorlite://127.0.0.1:%d,127.0.0.1:%d/app?create=true&connectTimeout=100"
                     .formatted(follower.port(), leader.port());
             try (Connection onFollower = DriverManager.getConnection(url + "&preferLeader=false");
                     Connection onLeader = DriverManager.getConnection(url)) {

@@ -109,8 +109,8 @@ class ServedDatabasesTest {
     private static Connection connect(List<String> hosts, int first) throws SQLException {
         List<String> order = new ArrayList<>(hosts);
         java.util.Collections.rotate(order, first);
-        Connection connection =
-                DriverManager.getConnection("jdbc:quorlite://" + String.join(",", order) + "/app?preferLeader=false");
+        Connection connection = DriverManager.getConnection(
+                "jdbc:quorlite://" + String.join(",", order) + "/app?create=true&preferLeader=false");
         connection.setAutoCommit(false);
         return connection;
     }

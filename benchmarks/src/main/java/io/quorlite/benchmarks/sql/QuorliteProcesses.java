@@ -37,7 +37,7 @@ final class QuorliteProcesses implements RunningDatabase {
         return switch (place) {
             case LEADER -> open(leader(), "");
             case FOLLOWER -> open(leader() + 1, "");
-            case STALE -> open(leader(), "?readLevel=stale");
+            case STALE -> open(leader(), "&readLevel=stale");
             case ALL -> open(IntStream.range(client, client + ports().size()), "");
         };
     }
@@ -51,6 +51,7 @@ final class QuorliteProcesses implements RunningDatabase {
      * Connects to one member.
      *
      * @param member the 0-based index, taken modulo the number of members
+     * @param options further URL options, each of which starts with {@code &}
      */
     BenchmarkConnection open(int member, String options) throws SQLException {
         return open(IntStream.of(member), options);
@@ -59,7 +60,8 @@ final class QuorliteProcesses implements RunningDatabase {
     private BenchmarkConnection open(IntStream members, String options) throws SQLException {
         String addresses = members.mapToObj(member -> "127.0.0.1:" + ports().get(member % ports().size()))
                 .collect(Collectors.joining(","));
-        return new JdbcClient(DriverManager.getConnection("jdbc:quorlite://" + addresses + "/" + NAME + options));
+        return new JdbcClient(
+                DriverManager.getConnection("jdbc:quorlite://" + addresses + "/" + NAME + "?create=true" + options));
     }
 
     @Override

@@ -105,7 +105,7 @@ final class SlowUpdate {
     }
 
     private static void awaitSteps(QuorliteProcesses ours, int member, long steps) throws SQLException {
-        try (BenchmarkConnection client = ours.open(member, "?readLevel=stale")) {
+        try (BenchmarkConnection client = ours.open(member, "&readLevel=stale")) {
             while (client.value("SELECT steps FROM slow") != steps) {
                 sleep();
             }

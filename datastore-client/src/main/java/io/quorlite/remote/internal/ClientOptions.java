@@ -2,14 +2,13 @@ package io.quorlite.remote.internal;
 
 import io.quorlite.jdbc.session.Condition;
 import io.quorlite.jdbc.session.SessionException;
+import io.quorlite.jdbc.session.internal.DatabaseUrl;
 import io.quorlite.jdbc.session.internal.Pem;
 import io.quorlite.jdbc.session.internal.TlsContexts;
 import java.io.File;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
@@ -21,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param user the etcd user name; null to connect without a user, or as the user named in the client certificate
  * @param tls the TLS context; null for plaintext
  * @param plain whether the URL explicitly requests plaintext with {@code tls=false}
- * @param create whether to create the database if it does not exist
+ * @param create whether to create the database if it does not exist; null if the URL does not say, which means no
  * @param preferLeader whether to look for the leader among the URL's addresses
  */
 record ClientOptions(
@@ -29,28 +28,11 @@ record ClientOptions(
         String password,
         @Nullable SSLContext tls,
         boolean plain,
-        boolean create,
+        @Nullable Boolean create,
         boolean preferLeader,
         int connectMillis) {
     private static final int CONNECT_SECONDS = 5;
     private static final int CONNECT_SECONDS_MAX = 600;
-
-    /**
-     * The names of all valid JDBC URL options, including {@code readLevel} and {@code transactionMode}, which the
-     * driver handles before this class parses the rest.
-     */
-    private static final Set<String> NAMES = Set.of(
-            "cacert",
-            "cert",
-            "connectTimeout",
-            "create",
-            "key",
-            "password",
-            "preferLeader",
-            "readLevel",
-            "tls",
-            "transactionMode",
-            "user");
 
     /**
      * Parses and validates the options of a URL.
@@ -58,16 +40,7 @@ record ClientOptions(
      * @throws SessionException if an option is unknown or invalid
      */
     static ClientOptions of(Map<String, String> options) throws SessionException {
-        for (String name : new TreeSet<>(options.keySet())) {
-            if (!NAMES.contains(name)) {
-                // The unknown name may be the tail of a password with an unescaped '&', so do not echo it.
-                throw invalidOption((options.containsKey("password")
-                                ? "unknown option, or the password contains a & that is not escaped as %26"
-                                : "unknown option \"" + name + "\"")
-                        + "; valid options are " + String.join(", ", new TreeSet<>(NAMES))
-                        + " and those of sqlite-jdbc");
-            }
-        }
+        DatabaseUrl.requireKnown(options);
         String user = options.get("user");
         if (user == null && options.containsKey("password")) {
             throw invalidOption("the password option requires the user option");
@@ -77,7 +50,7 @@ record ClientOptions(
                 options.getOrDefault("password", ""),
                 context(options),
                 !isTrue(options, "tls", true),
-                isTrue(options, "create", true),
+                options.containsKey("create") ? isTrue(options, "create", false) : null,
                 isTrue(options, "preferLeader", !"stale".equalsIgnoreCase(options.get("readLevel"))),
                 1_000 * seconds(options));
     }

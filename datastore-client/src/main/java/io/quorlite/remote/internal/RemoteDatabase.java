@@ -118,7 +118,17 @@ public final class RemoteDatabase implements CreatingSource {
      */
     @Override
     public Session open() throws SessionException {
-        return open(options.create());
+        try {
+            return open(Boolean.TRUE.equals(options.create()));
+        } catch (SessionException e) {
+            if (options.create() != null || !e.is(Condition.NO_DATABASE)) {
+                throw e;
+            }
+            throw new SessionException(
+                    Condition.NO_DATABASE,
+                    e.getMessage() + "; check the name in the URL. To create the database, add create=true to the URL,"
+                            + " or run: node-agent sql --create " + database);
+        }
     }
 
     @Override

@@ -61,9 +61,10 @@ public final class NodeClient implements AutoCloseable {
         return node;
     }
 
-    /** Returns the JDBC URL of an SQL database on this node. */
+    /** Returns the JDBC URL of an SQL database on this node. The first connection creates the database. */
     public String databaseUrl(String database) {
-        return "jdbc:quorlite://" + host + ":" + port + "/" + database + (keys == null ? "" : "?" + keys.options());
+        return "jdbc:quorlite://" + host + ":" + port + "/" + database + "?create=true"
+                + (keys == null ? "" : "&" + keys.options());
     }
 
     /**

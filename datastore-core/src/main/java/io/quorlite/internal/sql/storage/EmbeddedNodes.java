@@ -43,6 +43,7 @@ public final class EmbeddedNodes implements SessionProvider {
         if (!url.embedded()) {
             return null;
         }
+        DatabaseUrl.requireKnown(url.options());
         String name = url.nodes().get(0);
         List<Node> running = new ArrayList<>(RUNNING);
         running.removeIf(node -> !node.name().equals(name));

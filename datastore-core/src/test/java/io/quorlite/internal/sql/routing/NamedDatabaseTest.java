@@ -68,6 +68,9 @@ class NamedDatabaseTest {
             }
             assertThatThrownBy(() -> connect("one/no app").close()).hasMessageContaining("invalid database name");
             assertThatThrownBy(() -> connect("one/app?create=maybe").close()).hasMessageContaining("true or false");
+            assertThatThrownBy(() -> connect("one/app?foreignKeys=off").close())
+                    .hasMessageContaining("unknown option \"foreignKeys\"; valid options are");
+            connect("one/app?user=sa&password=&connectTimeout=9&busy_timeout=1").close();
             assertThatThrownBy(() -> connect("three/app").close())
                     .hasMessage("no node named \"three\" is running in this process; running nodes: one, two");
         }

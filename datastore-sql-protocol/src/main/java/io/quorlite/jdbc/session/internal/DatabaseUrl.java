@@ -1,10 +1,13 @@
 package io.quorlite.jdbc.session.internal;
 
+import io.quorlite.jdbc.session.Condition;
+import io.quorlite.jdbc.session.SessionException;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeSet;
 
 /**
  * A parsed JDBC URL: {@code jdbc:quorlite:embedded:NODE/DATABASE} for a node in this process, or
@@ -20,6 +23,20 @@ public record DatabaseUrl(boolean embedded, List<String> nodes, String database,
     private static final String EMBEDDED = PREFIX + "embedded:";
     private static final String REMOTE = PREFIX + "//";
     private static final String ESCAPES = "escape & in a value as %26, and % as %25";
+
+    /** The options that remain after the driver has removed those of sqlite-jdbc, in alphabetical order. */
+    private static final List<String> OPTIONS = List.of(
+            "cacert",
+            "cert",
+            "connectTimeout",
+            "create",
+            "key",
+            "password",
+            "preferLeader",
+            "readLevel",
+            "tls",
+            "transactionMode",
+            "user");
 
     public DatabaseUrl {
         nodes = List.copyOf(nodes);
@@ -71,6 +88,25 @@ public record DatabaseUrl(boolean embedded, List<String> nodes, String database,
                 embedded ? List.of(nodes) : List.of(nodes.split(",")),
                 decode(path.substring(slash + 1)),
                 options);
+    }
+
+    /**
+     * Checks the names of the options that the driver passes to a session provider.
+     *
+     * @throws SessionException if an option is unknown
+     */
+    public static void requireKnown(Map<String, String> options) throws SessionException {
+        for (String name : new TreeSet<>(options.keySet())) {
+            if (!OPTIONS.contains(name)) {
+                // The unknown name may be the tail of a password with an unescaped '&', so do not echo it.
+                throw new SessionException(
+                        Condition.UNREACHABLE,
+                        (options.containsKey("password")
+                                        ? "unknown option, or the password contains a & that is not escaped as %26"
+                                        : "unknown option \"" + name + "\"")
+                                + "; valid options are " + String.join(", ", OPTIONS) + " and those of sqlite-jdbc");
+            }
+        }
     }
 
     /** Returns the URL without its options, which may contain secrets. */

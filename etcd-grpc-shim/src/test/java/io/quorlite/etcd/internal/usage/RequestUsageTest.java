@@ -228,7 +228,7 @@ class RequestUsageTest {
         String slow = "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n LIMIT 100000)"
                 + " SELECT max(i), 'secret' FROM n";
         try (Connection connection =
-                        DriverManager.getConnection("jdbc:quorlite://127.0.0.1:" + server.port() + "/app");
+                        DriverManager.getConnection("jdbc:quorlite://127.0.0.1:" + server.port() + "/app?create=true");
                 Statement statement = connection.createStatement()) {
             server.usage().configure(true, EVERY_REQUEST);
             statement.execute(slow);

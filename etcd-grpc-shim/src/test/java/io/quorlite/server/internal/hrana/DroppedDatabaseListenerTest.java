@@ -18,7 +18,7 @@ class DroppedDatabaseListenerTest extends HranaFixture {
     @ValueSource(booleans = {false, true})
     void jdbcListenerDoesNotRecreateDroppedDatabase(boolean remote) throws Exception {
         QuorliteDataSource source = remote
-                ? QuorliteDataSource.forUrl("jdbc:quorlite://127.0.0.1:" + server.port() + "/gone")
+                ? QuorliteDataSource.forUrl("jdbc:quorlite://127.0.0.1:" + server.port() + "/gone?create=true")
                 : store.databases().dataSource("gone");
         try (ChangeListener listener = source.listen()) {
             assertThat(listener.next(Duration.ZERO)).isNotNull();

@@ -57,7 +57,7 @@ class SqlAccessTest extends HranaFixture {
 
     private Connection jdbc(String database) throws SQLException {
         return DriverManager.getConnection(
-                "jdbc:quorlite://127.0.0.1:" + server.port() + "/" + database, "app", "secret");
+                "jdbc:quorlite://127.0.0.1:" + server.port() + "/" + database + "?create=true", "app", "secret");
     }
 
     private static String state(ThrowingCallable call) {

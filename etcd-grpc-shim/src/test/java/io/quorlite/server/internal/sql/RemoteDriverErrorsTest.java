@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that configuration mistakes with the remote driver produce errors that say how to fix them. */
 @Timeout(120)
@@ -75,7 +76,7 @@ class RemoteDriverErrorsTest {
     @Test
     void triesEachHostInOrder() throws Exception {
         String url = "jdbc:quorlite://127.0.0.1:" + FreePorts.drawOne() + ",127.0.0.1:" + server.port() + "/app";
-        try (Connection connection = DriverManager.getConnection(url);
+        try (Connection connection = DriverManager.getConnection(url + "?create=true");
                 Statement statement = connection.createStatement()) {
             statement.execute("CREATE TABLE t(a)");
             assertThat(connection.getMetaData().getURL()).isEqualTo(url);
@@ -111,6 +112,18 @@ class RemoteDriverErrorsTest {
         assertThat(failure.getSQLState()).isEqualTo(state);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"", "?mode=rwc", "?open_mode=6"})
+    void createsDatabaseOnlyWithCreateOption(String options) throws Exception {
+        String url = "jdbc:quorlite://127.0.0.1:" + server.port() + "/shpo";
+        SQLException failure = refused(url + options);
+        assertThat(failure.getSQLState()).isEqualTo("3D000");
+        assertThat(failure.getMessage()).contains("create=true", "node-agent sql --create shpo");
+        assertThat(temp).isEmptyDirectory();
+        DriverManager.getConnection(url + "?create=true").close();
+        DriverManager.getConnection(url + options).close();
+    }
+
     @Test
     void reportsThatPlainEtcdHasNoSqlDatabases() throws Exception {
         try (ServedService etcd =
@@ -126,7 +139,7 @@ class RemoteDriverErrorsTest {
         byte[] photo = new byte[8_000_000];
         photo[photo.length - 1] = 7;
         try (Connection connection =
-                        DriverManager.getConnection("jdbc:quorlite://127.0.0.1:" + server.port() + "/app");
+                        DriverManager.getConnection("jdbc:quorlite://127.0.0.1:" + server.port() + "/app?create=true");
                 PreparedStatement statement = connection.prepareStatement("SELECT ?")) {
             statement.setBytes(1, photo);
             for (int i = 0; i < 2; i++) {
@@ -145,7 +158,7 @@ class RemoteDriverErrorsTest {
     @Test
     void databaseNamesMayContainSpaces() throws Exception {
         String name = URLEncoder.encode("my app", StandardCharsets.UTF_8);
-        DriverManager.getConnection("jdbc:quorlite://127.0.0.1:" + server.port() + "/" + name)
+        DriverManager.getConnection("jdbc:quorlite://127.0.0.1:" + server.port() + "/" + name + "?create=true")
                 .close();
         assertThat(temp.resolve("my app")).exists();
     }

@@ -45,7 +45,8 @@ class ScanRoundTripsTest {
     void pagesAreSizedByBytesUnlessFetchSizeIsSet(@TempDir Path temp) throws Exception {
         try (Datastore store = Datastore.open(DatastoreConfig.builder(temp).build());
                 CountingMember member = new CountingMember(MemberRole.LEADER, store.databases()::source);
-                Connection connection = DriverManager.getConnection("jdbc:quorlite://" + member.address() + "/app");
+                Connection connection =
+                        DriverManager.getConnection("jdbc:quorlite://" + member.address() + "/app?create=true");
                 Statement statement = connection.createStatement()) {
             String small = numbers(1_000, "'owner of account ' || i");
             assertThat(roundTrips(member, statement, small, 1_000)).isOne();

@@ -96,7 +96,7 @@ public class Comparison {
         return new String[] {
             "--quorlite.temporary=true",
             "--spring.jpa.hibernate.ddl-auto=" + schema,
-            "--spring.datasource.url=" + url + "?connectTimeout=60&transactionMode=immediate&date_class=" + dateClass,
+            "--spring.datasource.url=" + url + "?create=true&connectTimeout=60&transactionMode=immediate&date_class=" + dateClass,
             "--spring.datasource.driver-class-name=io.quorlite.jdbc.QuorliteDriver"
         };
     }

@@ -83,7 +83,8 @@ class SqlOverTlsTest {
     }
 
     private String url(String options) {
-        return "jdbc:quorlite://127.0.0.1:" + server.port() + "/app?cacert=" + folder.resolve("ca.crt") + options;
+        return "jdbc:quorlite://127.0.0.1:" + server.port() + "/app?create=true&cacert=" + folder.resolve("ca.crt")
+                + options;
     }
 
     private String as(Credentials client) throws Exception {
