@@ -131,7 +131,7 @@ public final class QuorliteDataSource implements DataSource {
             Session session = database.open();
             options.initialize(session);
             return new SessionConnection(
-                    new TransactionState(session, options.transaction()), database.url(), options.dates());
+                    new TransactionState(session, options.transaction(), options.dates()), database.url());
         } catch (SessionException e) {
             throw SqlExceptions.of(e);
         }

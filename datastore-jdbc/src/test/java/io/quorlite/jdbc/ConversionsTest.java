@@ -11,7 +11,6 @@ import java.io.Reader;
 import java.io.StringReader;
 import java.io.StringWriter;
 import java.math.BigDecimal;
-import java.math.BigInteger;
 import java.nio.file.Path;
 import java.sql.Clob;
 import java.sql.Connection;
@@ -44,6 +43,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests that every getter matches sqlite-jdbc for every storage class, except for the differences listed here. */
 @JdkSensitive
 class ConversionsTest {
+    private static final Map<String, String> OLD_DATES = Map.of("date_class", "integer");
+
     private static final String[] VALUES = {
         "null",
         "0",
@@ -158,10 +159,10 @@ class ConversionsTest {
                     "getObject (Integer|Long|Float|Double)",
                     "'.*'|x'.*'",
                     "it takes no number from a text, not even a whole one"),
-            new Difference(
-                    "getObject (Integer|Long)",
-                    "5000000000|4294967296|9223372036854775807|1580702706789|9e18|1e300|1e999",
-                    "it gives another number where one does not fit"),
+            new Difference("getBoolean|getObject Boolean", "'true'|0.1 . 0.2|1.0 / 3", "it takes these for false"),
+            new Difference("get(Short|Int|Long)", "'1.5e3'", "it ignores the exponent"),
+            new Difference(".*BigDecimal", "-0.0|1.0 / 3|1e300|9e18", "a real is read as its shortest decimal"),
+            new Difference(".*(Date|Time|Timestamp|LocalDateTime).*", "x'.*'", "it takes a blob for a number"),
             new Difference(
                     ".*(Date|Time|Timestamp|LocalDateTime).*",
                     "'(2020-02-03(T04:05:06)?|04:05:06)'",
@@ -177,6 +178,24 @@ class ConversionsTest {
                     "it ignores the calendar where the value is a real"),
             new Difference("getObject LocalTime", ".*", "it cuts the milliseconds"));
 
+    /** Returns whether a getter must fail, although sqlite-jdbc returns zero or the number's lower bits. */
+    private static boolean isNotANumberOfTheType(String getter, String value) {
+        String notNumbers = "''|' 12x'|'abc'|'20\\d\\d-.*|'04:05:06'|'é😀'|'a' .*|x''|x'00ff41'";
+        String notLongs = "'true'|1e300|1e999|'99999999999999999999'";
+        String notInts = notLongs + "|5000000000|4294967296|9223372036854775807|1580702706789|9e18";
+        String notShorts = notInts + "|-70000|123456789.125|2459000.25|2458882.67";
+        return switch (getter) {
+            case "getBoolean", "getObject Boolean" -> value.matches(notNumbers);
+            case "getByte" -> value.matches(notNumbers + "|" + notShorts + "|300|'1.5e3'");
+            case "getShort" -> value.matches(notNumbers + "|" + notShorts);
+            case "getInt", "getObject Integer" -> value.matches(notNumbers + "|" + notInts);
+            case "getLong", "getObject Long" -> value.matches(notNumbers + "|" + notLongs);
+            case "getFloat", "getObject Float" -> value.matches(notNumbers + "|'true'|1e300");
+            case "getDouble", "getObject Double" -> value.matches(notNumbers + "|'true'");
+            default -> false;
+        };
+    }
+
     @Test
     void gettersMatchSqliteJdbc(@TempDir Path temp) throws Exception {
         List<String> unexplained = new ArrayList<>();
@@ -184,13 +203,17 @@ class ConversionsTest {
         TimeZone zone = TimeZone.getDefault();
         TimeZone.setDefault(TimeZone.getTimeZone("Europe/Berlin"));
         try (Connection plain = DriverManager.getConnection("jdbc:sqlite::memory:");
-                Connection ours =
-                        new QuorliteDataSource(new PlainSessionSource(temp.resolve("test.db"))).getConnection()) {
+                Connection ours = new QuorliteDataSource(new PlainSessionSource(temp.resolve("test.db")), OLD_DATES)
+                        .getConnection()) {
             for (String value : VALUES) {
                 for (Map.Entry<String, Getter> getter : getters().entrySet()) {
                     String expected = read(plain, value, getter.getValue());
                     String actual = read(ours, value, getter.getValue());
-                    if (!expected.equals(actual)) {
+                    if (isNotANumberOfTheType(getter.getKey(), value)) {
+                        assertThat(actual)
+                                .as("%s of %s", getter.getKey(), value)
+                                .isEqualTo("fails");
+                    } else if (!expected.equals(actual)) {
                         DIFFERENCES.stream()
                                 .filter(known ->
                                         getter.getKey().matches(known.getter()) && value.matches(known.value()))
@@ -225,10 +248,6 @@ class ConversionsTest {
             1.5f,
             0.1f,
             2.5,
-            Double.NaN,
-            new BigDecimal("1.20"),
-            new BigDecimal("1E+3"),
-            BigInteger.TEN,
             "s",
             new byte[] {1},
             new byte[0],
@@ -257,8 +276,8 @@ class ConversionsTest {
         setters.add(statement -> statement.setCharacterStream(1, new StringReader("é😀x"), 3));
         setters.add(statement -> statement.setClob(1, new StringReader("é")));
         try (Connection plain = DriverManager.getConnection("jdbc:sqlite::memory:");
-                Connection ours =
-                        new QuorliteDataSource(new PlainSessionSource(temp.resolve("test.db"))).getConnection()) {
+                Connection ours = new QuorliteDataSource(new PlainSessionSource(temp.resolve("test.db")), OLD_DATES)
+                        .getConnection()) {
             for (int i = 0; i < setters.size(); i++) {
                 assertThat(stored(ours, setters.get(i))).as("setter %s", i).isEqualTo(stored(plain, setters.get(i)));
             }

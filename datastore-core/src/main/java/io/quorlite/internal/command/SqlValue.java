@@ -1,5 +1,6 @@
 package io.quorlite.internal.command;
 
+import io.quorlite.jdbc.session.internal.DecimalText;
 import io.quorlite.mvcc.Bytes;
 import org.jspecify.annotations.Nullable;
 
@@ -19,13 +20,16 @@ public sealed interface SqlValue {
 
     record Text(String value) implements SqlValue {}
 
+    /** A client's decimal parameter, which is bound as one of the storage classes. */
+    record Decimal(String text) implements SqlValue {}
+
     record Blob(Bytes value) implements SqlValue {}
 
     /**
      * Wraps a Java value.
      *
-     * @param value null, {@link Long}, {@link Double}, {@link String} or {@code byte[]}; an array is not copied and
-     *     must not be modified afterwards
+     * @param value null, {@link Long}, {@link Double}, {@link String}, {@link DecimalText} or {@code byte[]}; an array
+     *     is not copied and must not be modified afterwards
      * @throws IllegalArgumentException for any other type
      */
     static SqlValue of(@Nullable Object value) {
@@ -41,6 +45,9 @@ public sealed interface SqlValue {
         if (value instanceof String text) {
             return new Text(text);
         }
+        if (value instanceof DecimalText decimal) {
+            return new Decimal(decimal.text());
+        }
         if (value instanceof byte[] blob) {
             return new Blob(Bytes.wrap(blob));
         }
@@ -52,10 +59,13 @@ public sealed interface SqlValue {
         if (this instanceof Text text) {
             return LENGTH_BYTES + SqlStatement.textBytes(text.value);
         }
+        if (this instanceof Decimal decimal) {
+            return LENGTH_BYTES + SqlStatement.textBytes(decimal.text);
+        }
         return LENGTH_BYTES + (this instanceof Blob blob ? blob.value.length() : Long.BYTES);
     }
 
-    /** Returns the Java value, as accepted by {@link #of}. A returned array must not be modified. */
+    /** Returns the Java value, or the text of a decimal. A returned array must not be modified. */
     default @Nullable Object toObject() {
         if (this instanceof Int number) {
             return number.value;
@@ -65,6 +75,9 @@ public sealed interface SqlValue {
         }
         if (this instanceof Text text) {
             return text.value;
+        }
+        if (this instanceof Decimal decimal) {
+            return decimal.text;
         }
         return this instanceof Blob blob ? blob.value.unsafeArray() : null;
     }

@@ -25,7 +25,9 @@ public enum Feature {
     /** The first commit group of a restored SQL database without a checksum carries only the changed pages. */
     IN_PLACE_CONVERSION(0, 6),
     /** A forwarded SQL call is valid in one term, and leaves a receipt in the log if it commits. */
-    COMMIT_RECEIPTS(0, 6);
+    COMMIT_RECEIPTS(0, 6),
+    /** An SQL database records the form of its dates, and the leader enforces the record. */
+    DATE_CLASS(0, 7);
 
     private final int major;
     private final int minor;

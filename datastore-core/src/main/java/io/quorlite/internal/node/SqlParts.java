@@ -89,6 +89,7 @@ public record SqlParts(
                         health.applySpace(),
                         () -> Feature.PAGE_REPLICATION.isEnabled(version),
                         () -> Feature.DATABASE_SETTINGS.isEnabled(version),
+                        () -> Feature.DATE_CLASS.isEnabled(version),
                         extensions));
         all.quota().set(config.sqlQuotaBytes());
         SqlExports exports = new SqlExports(health.disk(), directory.staging(), environment.nanoClock());

@@ -1,7 +1,7 @@
 package io.quorlite.jdbc.internal;
 
 import io.quorlite.jdbc.internal.metadata.ColumnTypes;
-import io.quorlite.jdbc.internal.value.ObjectTypes;
+import io.quorlite.jdbc.internal.value.JavaTypes;
 import io.quorlite.jdbc.internal.value.SqlExceptions;
 import io.quorlite.jdbc.session.Column;
 import io.quorlite.jdbc.session.Condition;
@@ -85,14 +85,14 @@ final class ColumnsMetaData implements ResultSetMetaData {
     @Override
     public int getColumnType(int number) throws SQLException {
         int type = ColumnTypes.type(getColumnTypeName(number));
-        return type == Types.INTEGER && ObjectTypes.object(value(number)) instanceof Long ? Types.BIGINT : type;
+        return type == Types.INTEGER && JavaTypes.object(value(number)) instanceof Long ? Types.BIGINT : type;
     }
 
     /** Returns the class of the value that {@code getObject()} returns for the current row. */
     @Override
     public String getColumnClassName(int number) throws SQLException {
         column(number);
-        Object object = ObjectTypes.object(value(number));
+        Object object = JavaTypes.object(value(number));
         return object == null ? Object.class.getName() : object.getClass().getName();
     }
 

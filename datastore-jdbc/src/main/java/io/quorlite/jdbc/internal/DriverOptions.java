@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,9 +23,9 @@ import org.jspecify.annotations.Nullable;
  * @param transaction the initial settings of a connection's transactions
  * @param pragmas the statements to run on each new connection
  */
-public record DriverOptions(Transaction transaction, DateStorage dates, List<String> pragmas) {
+public record DriverOptions(Transaction transaction, ConnectionDates dates, List<String> pragmas) {
     public static final DriverOptions DEFAULT =
-            new DriverOptions(Transaction.DEFERRED.guardDrops(true), DateStorage.DEFAULT, List.of());
+            new DriverOptions(Transaction.DEFERRED.guardDrops(true), ConnectionDates.DEFAULT, List.of());
 
     private static final int OPEN_READONLY = 1;
     private static final int OPEN_CREATE = 4;
@@ -130,8 +131,13 @@ public record DriverOptions(Transaction transaction, DateStorage dates, List<Str
         return transaction.readOnly(mode.equals("ro") || (openMode & OPEN_READONLY) != 0);
     }
 
-    private static DateStorage dates(Map<String, String> options) {
-        String dateClass = choice(options, "date_class", "integer", "real", "text", "iso");
+    private static ConnectionDates dates(Map<String, String> options) {
+        // As in sqlite-jdbc, a precision or a format without a class refers to the class integer.
+        boolean refined = Stream.of("date_precision", "date_string_format")
+                .anyMatch(name -> !options.getOrDefault(name, "").isBlank());
+        String dateClass = refined
+                ? choice(options, "date_class", "integer", "real", "text", "iso")
+                : choice(options, "date_class", "utc", "integer", "real", "text", "iso", "none");
         boolean seconds =
                 choice(options, "date_precision", "milliseconds", "seconds").equals("seconds");
         String pattern = Objects.requireNonNullElse(take(options, "date_string_format"), DateStorage.DEFAULT.pattern());
@@ -142,7 +148,14 @@ public record DriverOptions(Transaction transaction, DateStorage dates, List<Str
                 throw invalid("date_string_format", "a SimpleDateFormat pattern", pattern);
             }
         }
-        return new DateStorage(DateClass.valueOf(dateClass.toUpperCase(Locale.ROOT)), seconds, pattern);
+        return switch (dateClass) {
+            case "utc" -> ConnectionDates.DEFAULT;
+            case "none" -> ConnectionDates.NONE;
+            default ->
+                new ConnectionDates(
+                        Request.Dates.EXPLICIT,
+                        new DateStorage(DateClass.valueOf(dateClass.toUpperCase(Locale.ROOT)), seconds, pattern));
+        };
     }
 
     /** Removes an option, and returns its value. Returns null if the option is missing or, as in sqlite-jdbc, empty. */

@@ -1,8 +1,9 @@
 package io.quorlite.jdbc.internal;
 
-import io.quorlite.jdbc.internal.value.DateStorage;
+import io.quorlite.jdbc.internal.metadata.ColumnTypes;
+import io.quorlite.jdbc.internal.value.DateForm;
 import io.quorlite.jdbc.internal.value.Getters;
-import io.quorlite.jdbc.internal.value.ObjectTypes;
+import io.quorlite.jdbc.internal.value.JavaTypes;
 import io.quorlite.jdbc.internal.value.SqlExceptions;
 import io.quorlite.jdbc.session.Column;
 import io.quorlite.jdbc.session.Condition;
@@ -18,10 +19,13 @@ import org.jspecify.annotations.Nullable;
 
 /** A forward-only result set that fetches its rows page by page. {@link Getters} converts the values to Java types. */
 final class PagedResultSet implements Getters, GettersByLabel, ReadOnlyRows {
+    /** The limit on a declared scale. SQLite accepts any number there, and padding takes memory. */
+    private static final int SCALE_MAX = 1_000;
+
     private final @Nullable SessionStatement statement;
     private final List<Column> columns;
     private final RowCursor rows;
-    private final DateStorage dates;
+    private final DateForm dates;
     private @Nullable Map<String, Integer> columnIndexes; // column indexes by lower-case label; built lazily
     private @Nullable Object last;
     private boolean closed;
@@ -32,7 +36,7 @@ final class PagedResultSet implements Getters, GettersByLabel, ReadOnlyRows {
      * @param statement the statement that produced the rows; null for rows that the driver generates, such as those of
      *     {@code DatabaseMetaData}
      */
-    PagedResultSet(@Nullable SessionStatement statement, List<Column> columns, RowCursor rows, DateStorage dates) {
+    PagedResultSet(@Nullable SessionStatement statement, List<Column> columns, RowCursor rows, DateForm dates) {
         this.statement = statement;
         this.columns = columns;
         this.rows = rows;
@@ -40,8 +44,13 @@ final class PagedResultSet implements Getters, GettersByLabel, ReadOnlyRows {
     }
 
     @Override
-    public DateStorage dates() {
+    public DateForm dates() {
         return dates;
+    }
+
+    @Override
+    public int declaredScale(int column) {
+        return Math.min(ColumnTypes.argument(columns.get(column - 1).declaredType(), 1), SCALE_MAX);
     }
 
     @Override
@@ -64,7 +73,7 @@ final class PagedResultSet implements Getters, GettersByLabel, ReadOnlyRows {
 
     @Override
     public @Nullable Object getObject(int column) throws SQLException {
-        return ObjectTypes.object(value(column));
+        return JavaTypes.object(value(column));
     }
 
     @Override

@@ -2,6 +2,8 @@ package io.quorlite.jdbc.internal;
 
 import io.quorlite.jdbc.internal.value.DateStorage;
 import io.quorlite.jdbc.internal.value.SqlExceptions;
+import io.quorlite.jdbc.session.Condition;
+import io.quorlite.jdbc.session.Request;
 import io.quorlite.jdbc.session.Transaction.ReadLevel;
 import java.sql.Array;
 import java.sql.Blob;
@@ -28,14 +30,12 @@ import org.jspecify.annotations.Nullable;
 public final class SessionConnection implements Connection {
     private final TransactionState transactionState;
     private final String url;
-    private final DateStorage dates;
     private final ClientInfo clientInfo;
     private volatile int networkTimeoutMillis;
 
-    public SessionConnection(TransactionState transactionState, String url, DateStorage dates) {
+    public SessionConnection(TransactionState transactionState, String url) {
         this.transactionState = transactionState;
         this.url = url;
-        this.dates = dates;
         this.clientInfo = new ClientInfo(transactionState);
     }
 
@@ -43,8 +43,28 @@ public final class SessionConnection implements Connection {
         return transactionState;
     }
 
+    /** Throws if binding a date on this connection would fail. The exception's message names the remedies. */
+    public void requireDateClass() throws SQLException {
+        transactionState.requireDatesAccepted();
+    }
+
+    /** Throws unless this connection stores dates in the default form, as the dialects require. */
+    public void requireUtcDates() throws SQLException {
+        requireDateClass();
+        if (transactionState.dates().stated() == Request.Dates.EXPLICIT) {
+            throw SqlExceptions.of(
+                    Condition.DATE_CLASS,
+                    "the dialect needs dates in the default form, utc, but the connection names another form. Convert"
+                            + " the database with 'node-agent sql convert-dates' (with the Spring Boot starter:"
+                            + " quorlite.convert-dates), and remove the options date_class, date_precision and"
+                            + " date_string_format");
+        }
+    }
+
     public DateStorage dates() {
-        return dates;
+        return transactionState.dates().written() instanceof DateStorage named
+                ? named
+                : new DateStorage(DateStorage.DateClass.ISO, false, DateStorage.DEFAULT.pattern());
     }
 
     String url() {

@@ -1,6 +1,6 @@
 package io.quorlite.jdbc.internal;
 
-import io.quorlite.jdbc.internal.value.DateStorage;
+import io.quorlite.jdbc.internal.value.DateForm;
 import io.quorlite.jdbc.internal.value.SqlExceptions;
 import io.quorlite.jdbc.session.Column;
 import io.quorlite.jdbc.session.Condition;
@@ -140,8 +140,8 @@ class SessionStatement extends StatementOptions {
         return changes;
     }
 
-    public final DateStorage dates() {
-        return connection.dates();
+    public final DateForm dates() {
+        return transactionState.dates().written();
     }
 
     @Override
@@ -149,8 +149,11 @@ class SessionStatement extends StatementOptions {
         requireOpen();
         Result result = current();
         if (currentResultSet == null && result != null && result.rows() != null) {
-            currentResultSet =
-                    new PagedResultSet(this, result.rows().columns(), cursor(List.of(result.rows())), dates());
+            currentResultSet = new PagedResultSet(
+                    this,
+                    result.rows().columns(),
+                    cursor(List.of(result.rows())),
+                    transactionState.dates().of(result.rows()));
         }
         return currentResultSet;
     }
@@ -203,7 +206,10 @@ class SessionStatement extends StatementOptions {
         keys = null;
         List<Column> columns = rows.isEmpty() ? List.of(ROWID) : rows.get(0).columns();
         return new PagedResultSet(
-                null, columns, new RowCursor(transactionState, this, rows, getFetchSize(), 0), dates());
+                null,
+                columns,
+                new RowCursor(transactionState, this, rows, getFetchSize(), 0),
+                rows.isEmpty() ? dates() : transactionState.dates().of(rows.get(0)));
     }
 
     boolean execute(String sql, GeneratedKeys wanted) throws SQLException {

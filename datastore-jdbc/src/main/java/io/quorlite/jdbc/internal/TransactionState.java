@@ -18,6 +18,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +37,7 @@ public final class TransactionState {
     private final ReentrantLock lock = new ReentrantLock();
 
     private final Session session;
+    private final ConnectionDates dates;
     private Transaction next;
     /**
      * Whether {@code PRAGMA query_only} is on. Kept apart from {@link #next}, so that the pragma cannot undo
@@ -87,7 +89,8 @@ public final class TransactionState {
     private volatile boolean closed;
     private volatile @Nullable Object running;
 
-    public TransactionState(Session session, Transaction next) {
+    public TransactionState(Session session, Transaction next, ConnectionDates dates) {
+        this.dates = dates;
         this.session = session;
         this.next = next;
     }
@@ -119,13 +122,21 @@ public final class TransactionState {
                 return new Results(results);
             }
             boolean expectsOpenTransaction = !autoCommit || isOpenAfter(texts, begun);
+            Request.Dates stated = dates.unwrap(parameters);
+            Function<String, Request> requests = text -> new Request(
+                    tag.isEmpty() ? text : tag + text,
+                    parameters,
+                    pageRows,
+                    timeoutMillis,
+                    effective(),
+                    rowids,
+                    stated);
             return call(statement, expectsOpenTransaction, () -> {
                 if (DriverPragma.isIn(texts)) {
-                    return executeAroundPragmas(sql, parameters, pageRows, timeoutMillis);
+                    return executeAroundPragmas(sql, requests);
                 }
                 prepareForStatement(sql);
-                return session.execute(new Request(
-                        tag.isEmpty() ? sql : tag + sql, parameters, pageRows, timeoutMillis, effective(), rowids));
+                return session.execute(requests.apply(sql));
             });
         } finally {
             lock.unlock();
@@ -163,8 +174,7 @@ public final class TransactionState {
      * Executes an SQL string that contains a {@link DriverPragma}. The driver handles these pragmas itself, and splits
      * the string at them. The statements of each remaining part go to the database as one atomic request.
      */
-    private Results executeAroundPragmas(
-            String sql, List<@Nullable Object[]> parameters, int pageRows, int timeoutMillis) throws SessionException {
+    private Results executeAroundPragmas(String sql, Function<String, Request> requests) throws SessionException {
         List<Result> results = new ArrayList<>();
         List<String> part = new ArrayList<>();
         partlyCommitted = false;
@@ -174,11 +184,11 @@ public final class TransactionState {
                 part.add(text.sql());
                 continue;
             }
-            results.addAll(executeStatements(part, parameters, pageRows, timeoutMillis));
+            results.addAll(executeStatements(part, requests));
             part.clear();
             results.add(executePragma(pragma));
         }
-        results.addAll(executeStatements(part, parameters, pageRows, timeoutMillis));
+        results.addAll(executeStatements(part, requests));
         return new Results(results);
     }
 
@@ -230,15 +240,14 @@ public final class TransactionState {
         return queryOnly ? next.readOnly(true) : next;
     }
 
-    private List<Result> executeStatements(
-            List<String> texts, List<@Nullable Object[]> parameters, int pageRows, int timeoutMillis)
+    private List<Result> executeStatements(List<String> texts, Function<String, Request> requests)
             throws SessionException {
         if (texts.isEmpty()) {
             return List.of();
         }
         String sql = String.join("\n;\n", texts);
         prepareForStatement(sql);
-        Request request = new Request(tag + sql, parameters, pageRows, timeoutMillis, effective());
+        Request request = requests.apply(sql);
         boolean mayCommit =
                 RequestEffects.mayCommit(request, session.inTransaction(), !begunBySavepoint && !autoCommit);
         try {
@@ -490,6 +499,20 @@ public final class TransactionState {
     void close() {
         closed = true;
         session.close();
+    }
+
+    ConnectionDates dates() {
+        return dates;
+    }
+
+    /** Throws if the database would reject a date of this connection. Does not begin a transaction. */
+    void requireDatesAccepted() throws SQLException {
+        lock.lock();
+        try {
+            call(this, () -> session.execute(dates.probe(effective())));
+        } finally {
+            lock.unlock();
+        }
     }
 
     Session session() {

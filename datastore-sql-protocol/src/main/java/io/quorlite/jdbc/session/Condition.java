@@ -49,6 +49,10 @@ public enum Condition {
     SYNTAX("42000", 1),
     /** A value has a type that its column does not accept. */
     DATATYPE("22018", 20),
+    /** SQLite would round a number, or the number does not fit into the requested type. */
+    OUT_OF_RANGE("22003", 20),
+    /** The client's way to store dates conflicts with the database's. */
+    DATE_CLASS("55000", 1),
     /** The supplied values do not match the statement's parameters. */
     PARAMETERS("07001", 25),
     DISK("58030", 10),

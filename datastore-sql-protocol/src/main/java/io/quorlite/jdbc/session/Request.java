@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param rowids whether the caller needs {@link Results.Result#insertedRowid}. If false, the database may omit rowids
  *     inside a transaction. This avoids conflicts: if concurrent inserts change the rowids that the transaction's rows
  *     get, the transaction can still commit, because the client never saw them
+ * @param dates how the client stores dates, which the database compares with its record
  */
 public record Request(
         String sql,
@@ -23,7 +24,22 @@ public record Request(
         int pageRows,
         int timeoutMillis,
         Transaction transaction,
-        boolean rowids) {
+        boolean rowids,
+        Dates dates) {
+    /** A client's way to store dates. The order of the constants is part of the wire format. */
+    public enum Dates {
+        /** The client has no date type, like the shell and the HTTP clients. */
+        NONE,
+        /** The client uses the default form, and this request binds no date. */
+        DEFAULT,
+        /** This request binds a date in the default form. */
+        BOUND,
+        /** The client has named another {@code date_class} than the default. */
+        EXPLICIT,
+        /** The client predates the record, and may store dates in any form. */
+        OLD_DRIVER
+    }
+
     private static final List<@Nullable Object[]> NO_PARAMETERS = List.<@Nullable Object[]>of(new Object[0]);
 
     /** The number of rows in the first page of a request that {@link #of(String)} creates. */
@@ -32,12 +48,17 @@ public record Request(
     /** Creates a request whose results include the rowids of inserted rows. */
     public Request(
             String sql, List<@Nullable Object[]> parameters, int pageRows, int timeoutMillis, Transaction transaction) {
-        this(sql, parameters, pageRows, timeoutMillis, transaction, true);
+        this(sql, parameters, pageRows, timeoutMillis, transaction, true, Dates.NONE);
     }
 
     /** Returns a copy of this request with different settings for its implicit transaction. */
     public Request in(Transaction changed) {
-        return new Request(sql, parameters, pageRows, timeoutMillis, changed, rowids);
+        return new Request(sql, parameters, pageRows, timeoutMillis, changed, rowids, dates);
+    }
+
+    /** Returns a copy of this request with another timeout. */
+    public Request withTimeout(int millis) {
+        return new Request(sql, parameters, pageRows, millis, transaction, rowids, dates);
     }
 
     /** Returns a request without parameters, with default settings. */

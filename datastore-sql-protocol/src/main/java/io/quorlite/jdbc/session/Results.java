@@ -32,6 +32,20 @@ public record Results(List<Result> all) {
     public record Result(
             @Nullable Rows rows, long changes, @Nullable Long insertedRowid) {}
 
-    /** A result set's columns and its first page of rows. */
-    public record Rows(List<Column> columns, Page first) {}
+    /**
+     * A result set's columns and its first page of rows.
+     *
+     * @param utcDates whether the database stores dates in the default form
+     */
+    public record Rows(List<Column> columns, Page first, boolean utcDates) {
+        /** Creates a result set that has no dates. */
+        public Rows(List<Column> columns, Page first) {
+            this(columns, first, false);
+        }
+
+        /** Returns this result set with another first page. */
+        public Rows with(Page page) {
+            return new Rows(columns, page, utcDates);
+        }
+    }
 }

@@ -2,6 +2,7 @@ package io.quorlite.jdbc.session;
 
 import io.quorlite.jdbc.session.Results.Result;
 import io.quorlite.jdbc.session.Results.Rows;
+import io.quorlite.jdbc.session.internal.DecimalText;
 import io.quorlite.jdbc.session.internal.SqlText;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -15,6 +16,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
@@ -242,7 +244,12 @@ final class SqliteSession implements Session {
                     "there are " + values.length + " values for " + (from + parameters) + " parameters");
         }
         for (int i = 0; i < parameters; i++) {
-            statement.setObject(i + 1, values[from + i]);
+            Object value = values[from + i];
+            statement.setObject(
+                    i + 1,
+                    value instanceof DecimalText decimal
+                            ? Objects.requireNonNullElse(decimal.toNumber(), decimal.text())
+                            : value);
         }
         Rows given = null;
         try {
@@ -277,7 +284,7 @@ final class SqliteSession implements Session {
         }
         long cursor = ++lastCursor;
         cursors.put(cursor, open);
-        return new Rows(columns, page(cursor, rows));
+        return new Rows(columns, page(cursor, rows), true);
     }
 
     /**

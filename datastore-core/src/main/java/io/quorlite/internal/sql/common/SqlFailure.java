@@ -1,5 +1,6 @@
 package io.quorlite.internal.sql.common;
 
+import io.quorlite.jdbc.session.Condition;
 import org.sqlite.SQLiteErrorCode;
 
 /**
@@ -42,11 +43,17 @@ public final class SqlFailure extends Exception {
 
     private final Kind kind;
     private final int code;
+    private final Condition refusal;
 
     private SqlFailure(Kind kind, int code, String message) {
+        this(kind, code, Condition.REFUSED, message);
+    }
+
+    private SqlFailure(Kind kind, int code, Condition refusal, String message) {
         super(message, null, false, false);
         this.kind = kind;
         this.code = code;
+        this.refusal = refusal;
     }
 
     public SqlFailure(Kind kind, String message) {
@@ -69,6 +76,11 @@ public final class SqlFailure extends Exception {
 
     public static SqlFailure refused(String message) {
         return new SqlFailure(Kind.REFUSED, message);
+    }
+
+    /** Returns the failure of a rejected statement, which the client sees as {@code condition}. */
+    public static SqlFailure refused(Condition condition, String message) {
+        return new SqlFailure(Kind.REFUSED, 0, condition, message);
     }
 
     public static SqlFailure conflict(String message) {
@@ -127,6 +139,11 @@ public final class SqlFailure extends Exception {
     /** Returns SQLite's extended result code, or 0 if the failure has none. */
     public int code() {
         return code;
+    }
+
+    /** Returns the condition that the client sees for a failure of the kind {@link Kind#REFUSED}. */
+    public Condition refusal() {
+        return refusal;
     }
 
     @Override

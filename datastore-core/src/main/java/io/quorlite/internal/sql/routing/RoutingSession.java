@@ -110,13 +110,7 @@ final class RoutingSession implements Session {
                 () -> isMovable() && RoutingRules.isSelfContained(request),
                 timeoutMillis -> {
                     beginAgain(begun);
-                    return executeOnce(new Request(
-                            request.sql(),
-                            request.parameters(),
-                            request.pageRows(),
-                            timeoutMillis,
-                            request.transaction(),
-                            request.rowids()));
+                    return executeOnce(request.withTimeout(timeoutMillis));
                 });
     }
 
@@ -188,8 +182,7 @@ final class RoutingSession implements Session {
         Rows rows = result.rows();
         return rows == null || rows.first().last()
                 ? result
-                : new Result(
-                        new Rows(rows.columns(), mapCursors(rows.first())), result.changes(), result.insertedRowid());
+                : new Result(rows.with(mapCursors(rows.first())), result.changes(), result.insertedRowid());
     }
 
     private static Page mapCursors(Page page) {

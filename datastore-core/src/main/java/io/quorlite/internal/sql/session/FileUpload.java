@@ -2,6 +2,7 @@ package io.quorlite.internal.sql.session;
 
 import io.quorlite.internal.command.SqlValue;
 import io.quorlite.internal.sql.common.SqlFailure;
+import io.quorlite.internal.sql.statement.DatabaseDates;
 import io.quorlite.internal.sql.statement.ImportCheck;
 import io.quorlite.internal.sql.write.LeaderTransactions;
 import io.quorlite.internal.support.Loggers;
@@ -69,8 +70,12 @@ final class FileUpload {
         bytes += chunk.length;
     }
 
-    /** Checks the complete file with {@link ImportCheck#run}, and returns its path. */
-    Path verify(List<SqlValue> parameters, boolean restores) throws SqlFailure {
+    /**
+     * Checks the complete file with {@link ImportCheck#run}, and returns its path.
+     *
+     * @param recordsDates whether the file may have a record of the form of its dates
+     */
+    Path verify(List<SqlValue> parameters, boolean restores, boolean recordsDates) throws SqlFailure {
         if (parameters.size() != 1 || !(parameters.get(0) instanceof SqlValue.Int size)) {
             throw wrongParameters(ImportStatements.FINISH, "the size of the file");
         }
@@ -85,6 +90,9 @@ final class FileUpload {
             check.run(staged, restores);
         } finally {
             runningCheck = null;
+        }
+        if (check.hasDateRecord() && !recordsDates) {
+            throw DatabaseDates.notFinalized();
         }
         return staged;
     }

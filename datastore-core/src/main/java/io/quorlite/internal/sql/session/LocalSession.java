@@ -226,7 +226,7 @@ public final class LocalSession implements Session {
         String message = failure.getMessage();
         return switch (failure.kind()) {
             case STATEMENT -> SessionException.ofSqlite(failure.code(), message);
-            case REFUSED -> new SessionException(Condition.REFUSED, message);
+            case REFUSED -> new SessionException(failure.refusal(), message);
             case TOO_LARGE ->
                 failure.code() == 0
                         ? new SessionException(Condition.TOO_LARGE, message)
@@ -249,6 +249,7 @@ public final class LocalSession implements Session {
         }
         List<SqlText> texts = SqlText.split(request.sql());
         return call(request.timeoutMillis(), () -> {
+            session.setDates(request.dates());
             if (inTransaction) {
                 session.setReturnRowids(request.rowids());
                 return isOneStep(texts, request) ? run(texts, request) : inSavepoint(texts, request);
@@ -365,7 +366,12 @@ public final class LocalSession implements Session {
         SqlResult done = session.execute(text.sql(), List.of(parameters)).get(0);
         SqlRows rows = done.rows();
         return new Result(
-                rows == null ? null : new Rows(rows.columns(), cursors.open(rows, pageRows, session.inTransaction())),
+                rows == null
+                        ? null
+                        : new Rows(
+                                rows.columns(),
+                                cursors.open(rows, pageRows, session.inTransaction()),
+                                session.hasUtcDates()),
                 done.changes(),
                 returnsRowids && text.inserts() && done.changes() > 0 ? done.lastRowid() : null);
     }

@@ -159,6 +159,7 @@ final class SessionReads {
             throws SqlFailure {
         List<SqlResult> results = new ArrayList<>(parameterSets.size());
         for (List<SqlValue> parameters : parameterSets) {
+            open.admit(reader, traits);
             SqlRows rows = reader.query(traits, parameters, millis.getAsLong());
             results.add(result(open, rows));
             if (rows != null && rows.unread() != null) {
@@ -237,6 +238,7 @@ final class SessionReads {
             if (parameterSets.size() != 1) {
                 return executeAndRecord(only, taken.reader(), sql, traits, parameterSets);
             }
+            only.admit(taken.reader(), traits);
             SqlRows rows = taken.reader().query(traits, parameterSets.get(0), millis.getAsLong());
             rest = rows == null ? null : rows.unread();
             if (rest != null) {

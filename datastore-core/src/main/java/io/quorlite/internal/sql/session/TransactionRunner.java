@@ -18,9 +18,11 @@ import io.quorlite.internal.sql.write.LeaderTransactions;
 import io.quorlite.internal.sql.write.ScheduledTransaction;
 import io.quorlite.internal.sql.write.TransactionTranscript;
 import io.quorlite.jdbc.session.Description;
+import io.quorlite.jdbc.session.Request;
 import io.quorlite.jdbc.session.internal.ImportStatements;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.sqlite.SQLiteErrorCode;
@@ -48,6 +50,9 @@ public final class TransactionRunner implements AutoCloseable {
     private boolean foreignKeysOff;
     private boolean guardDrops;
     private boolean bufferResults;
+    private Request.Dates dates = Request.Dates.NONE;
+    private BooleanSupplier recordsDates = () -> false;
+    private boolean utcDates;
     // the SQL string last charged to the memory account; repeating it costs nothing more
     private String chargedSql = "";
     private final CancellableWait waits = new CancellableWait();
@@ -87,6 +92,25 @@ public final class TransactionRunner implements AutoCloseable {
     public TransactionRunner under(WritePermit writePermit) {
         permit = writePermit;
         return this;
+    }
+
+    /** Sets whether all members enforce a database's record of the form of its dates, and returns the session. */
+    public TransactionRunner recordingDates(BooleanSupplier enforced) {
+        recordsDates = enforced;
+        return this;
+    }
+
+    /** Sets the way in which the client stores the dates of the following statements. */
+    void setDates(Request.Dates client) {
+        dates = client;
+        if (transcript != null) {
+            transcript.setDates(client, transcript.recordsDates());
+        }
+    }
+
+    /** Returns whether the default form of dates applied to the last statement. */
+    boolean hasUtcDates() {
+        return utcDates;
     }
 
     /** Sets the task that ends this session's reads if they keep the WAL too large. The task must not block. */
@@ -238,7 +262,7 @@ public final class TransactionRunner implements AutoCloseable {
                 continues = true;
             } else {
                 boolean restores = sql.equals(ImportStatements.REPLACE);
-                importFile(upload.verify(parameters, restores), restores);
+                importFile(upload.verify(parameters, restores, recordsDates.getAsBoolean()), restores);
             }
         } finally {
             if (!continues) {
@@ -284,6 +308,7 @@ public final class TransactionRunner implements AutoCloseable {
             chargeStatement(sql, parameterSets);
         }
         List<SqlResult> results = run(open, sql, kind, parameterSets);
+        utcDates = open.hasUtcDates();
         if (savepoints != null && kind.isAboutSavepoint() && savepoints.recordAndIsFinished(kind, sql)) {
             commit();
         }
@@ -382,6 +407,7 @@ public final class TransactionRunner implements AutoCloseable {
     private TransactionTranscript newTranscript() {
         TransactionTranscript created = new TransactionTranscript(seeds, sessionState, account);
         created.setOwnCommits(ownCommits);
+        created.setDates(dates, recordsDates.getAsBoolean());
         return created;
     }
 
@@ -405,6 +431,7 @@ public final class TransactionRunner implements AutoCloseable {
         if (kind == StatementKind.MAYBE_QUERY && !hasConnectionState()) {
             List<SqlResult> queryResults = reads.queryAutoCommit(only, sql, parameterSets, readOnly);
             if (queryResults != null) {
+                utcDates = only.hasUtcDates();
                 return queryResults;
             }
         }
@@ -414,6 +441,7 @@ public final class TransactionRunner implements AutoCloseable {
         try {
             List<SqlResult> results = leader.executeAndCommit(writing, sql, parameterSets);
             ownCommits = writing.ownCommits();
+            utcDates = only.hasUtcDates();
             return results;
         } finally {
             sessionState = writing.sessionState();

@@ -18,9 +18,6 @@ public final class DatabaseForeignKeys {
     /** The name of the view whose presence in the schema turns the database-wide foreign key setting off. */
     public static final String VIEW = ReservedNames.PREFIX + "_foreign_keys_off";
 
-    /** The view's definition, as SQLite stores it. */
-    static final String VIEW_SQL = "CREATE VIEW " + VIEW + " AS SELECT 1";
-
     /** A query that returns 1 if the database-wide foreign key setting is on, and 0 if it is off. */
     public static final String IS_ON =
             "SELECT NOT EXISTS(SELECT 1 FROM main.sqlite_schema WHERE type = 'view' AND name = '" + VIEW + "')";

@@ -84,6 +84,7 @@ public final class ImportCheck {
     private final SqlExtensions extensions;
     private final long collationBytesMax;
     private volatile boolean cancelled;
+    private boolean dateRecord;
 
     public ImportCheck(SqlExtensions extensions) {
         this(extensions, CollationGuard.RETAINED_BYTES_MAX);
@@ -92,6 +93,11 @@ public final class ImportCheck {
     ImportCheck(SqlExtensions extensions, long collationBytesMax) {
         this.collationBytesMax = collationBytesMax;
         this.extensions = extensions;
+    }
+
+    /** Returns whether the checked file has a {@link DatabaseDates} record. */
+    public boolean hasDateRecord() {
+        return dateRecord;
     }
 
     public void cancel() {
@@ -275,15 +281,14 @@ public final class ImportCheck {
         return quote + text.replace(quote, quote + quote) + quote;
     }
 
-    private static void checkSchema(Connection connection) throws SQLException, SqlFailure {
+    private void checkSchema(Connection connection) throws SQLException, SqlFailure {
         if (SqliteDatabase.queryLong(connection, IRREGULAR_OBJECTS) != 0) {
             throw rejected("its sqlite_schema table has rows that SQLite did not write");
         }
-        // Allow one reserved name: the view that marks foreign keys as off, which an export or backup of such a
-        // database contains.
-        String others = " FROM main.sqlite_schema WHERE (type, name, tbl_name, sql) IS NOT ('view', '"
-                + DatabaseForeignKeys.VIEW + "', '" + DatabaseForeignKeys.VIEW + "', '" + DatabaseForeignKeys.VIEW_SQL
-                + "')";
+        // An export or a backup contains the views that hold the database's settings.
+        String others = " FROM main.sqlite_schema WHERE NOT (type = 'view' AND name IN (" + ReservedNames.SETTING_VIEWS
+                + ") AND tbl_name = name AND sql IS 'CREATE VIEW ' || name || ' AS SELECT 1')";
+        dateRecord = DatabaseDates.read(connection) != DatabaseDates.Form.NONE;
         for (String name : texts(connection, "SELECT name" + others)) {
             ReservedNames.rejectName(name);
         }

@@ -12,6 +12,7 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -58,6 +59,7 @@ final class PreparedStatements {
         private long schema = ChangeCounter.UNKNOWN; // the schema version for which the columns are valid
         // sqlite-jdbc returns the same object for every execution of a statement
         private @Nullable CoreResultSet resultSet;
+        private @Nullable ParameterTargets targets; // null until a parameter's value depends on them
 
         Prepared(String sql, PreparedStatement statement, long generation) throws SQLException {
             this.sql = sql;
@@ -243,16 +245,44 @@ final class PreparedStatements {
     }
 
     /**
-     * Checks the number of parameter values.
+     * Returns the values to bind for a client's parameter values.
      *
-     * @throws SqlFailure if it differs from the statement's parameter count
+     * @throws SqlFailure if their number differs from the statement's parameter count, or if SQLite would round one
      */
-    void requireParameters(StatementTraits traits, List<SqlValue> values) throws SqlFailure {
+    List<SqlValue> bindable(StatementTraits traits, List<SqlValue> values) throws SqlFailure {
         int wanted = traits.runsWhenPrepared() ? 0 : parameters(traits.sql());
         if (wanted != values.size()) {
             throw SqlFailure.ofStatement(
                     SQLiteErrorCode.SQLITE_RANGE.code,
                     "wrong number of parameter values: the statement needs " + wanted + ", but got " + values.size());
+        }
+        List<SqlValue> bound = null;
+        ParameterTargets targets = null;
+        for (int i = 0; i < wanted; i++) {
+            if (ExactNumbers.dependsOnTarget(values.get(i))) {
+                if (bound == null || targets == null) {
+                    bound = new ArrayList<>(values);
+                    targets = targets(traits.sql());
+                }
+                bound.set(i, ExactNumbers.bind(i + 1, values.get(i), targets.of(i + 1)));
+            }
+        }
+        return bound == null ? values : bound;
+    }
+
+    private ParameterTargets targets(String sql) throws SqlFailure {
+        try {
+            Prepared prepared = take(sql);
+            try {
+                if (prepared.targets == null) {
+                    prepared.targets = ParameterTargets.of(connection, sql);
+                }
+                return prepared.targets;
+            } finally {
+                release(prepared);
+            }
+        } catch (SQLException e) {
+            throw SqliteError.of(e).failure();
         }
     }
 

@@ -16,6 +16,7 @@ import io.quorlite.internal.sql.function.SqlFunction;
 import io.quorlite.internal.sql.function.SqlFunctions;
 import io.quorlite.internal.sql.function.TimeFunction;
 import io.quorlite.jdbc.session.Description;
+import io.quorlite.jdbc.session.Request;
 import io.quorlite.jdbc.session.internal.LargeStack;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
@@ -47,6 +48,7 @@ public final class SqlReader implements StatementExecutor, AutoCloseable {
     private final SqlFunctions functions;
     private final StatementClassifier classifier;
     private final PreparedStatements statements;
+    private final DatabaseDates dates;
     private final PreparedStatement takeSnapshot;
     private final StackGuard stack;
     private final StatementLimits limits;
@@ -89,6 +91,7 @@ public final class SqlReader implements StatementExecutor, AutoCloseable {
         });
         classifier = new StatementClassifier(connection);
         statements = new PreparedStatements(connection, collations);
+        dates = new DatabaseDates(connection);
         takeSnapshot = connection.prepareStatement("SELECT 1 FROM sqlite_schema LIMIT 0");
         stack = new StackGuard(connection);
         context.setLimits(limits, () -> interruptRequested);
@@ -117,6 +120,21 @@ public final class SqlReader implements StatementExecutor, AutoCloseable {
             }
         } catch (SqlFailure e) {
             throw Objects.requireNonNullElse(limits.explain(new SqliteError(e.code(), e.getMessage())), e);
+        } catch (SQLException e) {
+            throw SqliteError.of(e).failure();
+        }
+    }
+
+    @Override
+    public boolean admit(StatementTraits traits, Request.Dates client) throws SqlFailure {
+        if (client == Request.Dates.NONE || client == Request.Dates.OLD_DRIVER) {
+            return false; // these clients may read any database, and ignore its form
+        }
+        requireTransaction();
+        try {
+            DatabaseDates.Form form = dates.formFor(client);
+            DatabaseDates.admit(client, form, false);
+            return form == DatabaseDates.Form.UTC;
         } catch (SQLException e) {
             throw SqliteError.of(e).failure();
         }
@@ -176,6 +194,7 @@ public final class SqlReader implements StatementExecutor, AutoCloseable {
         long schema = changes.schemaVersion() == schemaBefore ? schemaBefore : ChangeCounter.UNKNOWN;
         if (statements.setSchemaVersion(schema)) {
             classifier.schemaChanged();
+            dates.schemaChanged();
             LargeStack.run(this::replaceFunctions);
         }
     }
@@ -274,13 +293,13 @@ public final class SqlReader implements StatementExecutor, AutoCloseable {
 
     private @Nullable SqlRows beginQuery(StatementTraits traits, List<SqlValue> parameters, long nowMillis)
             throws SqlFailure {
-        statements.requireParameters(traits, parameters);
+        List<SqlValue> bound = statements.bindable(traits, parameters);
         LongSupplier numbers = random.ofNextStreamedQuery();
         Optional<PreparedStatements.Open> query = run(
                 traits,
                 nowMillis,
                 numbers,
-                () -> Optional.ofNullable(statements.open(traits.sql(), parameters, limits.account())));
+                () -> Optional.ofNullable(statements.open(traits.sql(), bound, limits.account())));
         if (query.isEmpty()) {
             return null;
         }
@@ -337,13 +356,13 @@ public final class SqlReader implements StatementExecutor, AutoCloseable {
 
     private SqlResult readBuffered(StatementTraits traits, List<SqlValue> parameters, long nowMillis, int ordinal)
             throws SqlFailure {
-        statements.requireParameters(traits, parameters);
+        List<SqlValue> bound = statements.bindable(traits, parameters);
         if (traits.role() == StatementTraits.Role.SAVEPOINT) {
             state = ChangeCounter.UNKNOWN; // another client must not reuse a transaction with this client's savepoint
         }
         RowSink.Buffer resultRows = new RowSink.Buffer(limits.account());
         run(traits, nowMillis, random.ofQuery(ordinal), () -> {
-            statements.run(traits.sql(), parameters, resultRows);
+            statements.run(traits.sql(), bound, resultRows);
             return true;
         });
         if (resultRows.isTooLarge()) {

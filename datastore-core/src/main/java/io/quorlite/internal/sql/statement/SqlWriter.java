@@ -74,6 +74,7 @@ public final class SqlWriter implements AutoCloseable {
     private final StatementLimits limits;
     private final CollationGuard collations;
     private final PreparedStatement lastRowid;
+    private final DatabaseDates dates;
 
     private @Nullable Boolean deferredKeys; // null if the schema may have changed
     private @Nullable Boolean databaseForeignKeysOff; // null if the schema may have changed
@@ -106,6 +107,7 @@ public final class SqlWriter implements AutoCloseable {
         classifier = new StatementClassifier(connection);
         statements = new PreparedStatements(connection, collations);
 
+        dates = new DatabaseDates(connection);
         stack = new StackGuard(connection);
         deadline = new WriterDeadline(connection);
         context.setLimits(limits, deadline::isCancelled);
@@ -153,6 +155,10 @@ public final class SqlWriter implements AutoCloseable {
 
     public WriterDeadline deadline() {
         return deadline;
+    }
+
+    public DatabaseDates dates() {
+        return dates;
     }
 
     public StackGuard stack() {
@@ -267,6 +273,7 @@ public final class SqlWriter implements AutoCloseable {
         schemaChanges = true;
         deferredKeys = null;
         databaseForeignKeysOff = null;
+        dates.schemaChanged();
         classifier.schemaChanged();
         statements.invalidate();
         stack.invalidate();
@@ -393,13 +400,9 @@ public final class SqlWriter implements AutoCloseable {
         return statements.describe(traits(sql));
     }
 
-    /**
-     * Checks the number of parameter values.
-     *
-     * @throws SqlFailure if it differs from the statement's parameter count
-     */
-    public void requireParameters(StatementTraits traits, List<SqlValue> values) throws SqlFailure {
-        statements.requireParameters(traits, values);
+    /** Returns the values to bind; see {@link PreparedStatements#bindable}. */
+    public List<SqlValue> bindable(StatementTraits traits, List<SqlValue> values) throws SqlFailure {
+        return statements.bindable(traits, values);
     }
 
     /** Returns the number of rows that the last {@code INSERT}, {@code UPDATE} or {@code DELETE} changed. */

@@ -188,6 +188,9 @@ final class StatementClassifier {
         if (DatabaseForeignKeys.includes(pragma)) {
             return DatabaseForeignKeys.traits(pragma);
         }
+        if (pragma.name().equals(DatabaseDates.PRAGMA)) {
+            return DatabaseDates.traits(pragma);
+        }
         return switch (pragma.handling()) {
             case READ ->
                 StatementTraits.of(

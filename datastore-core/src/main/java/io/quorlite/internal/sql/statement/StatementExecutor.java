@@ -2,11 +2,19 @@ package io.quorlite.internal.sql.statement;
 
 import io.quorlite.internal.command.SqlValue;
 import io.quorlite.internal.sql.common.SqlFailure;
+import io.quorlite.jdbc.session.Request;
 import java.util.List;
 
 /** A connection that executes a client's statements. */
 public interface StatementExecutor {
     StatementTraits traits(String sql) throws SqlFailure;
+
+    /**
+     * Checks a statement that is about to run against the database's {@link DatabaseDates} record.
+     *
+     * @return whether the default form of dates applies to the statement
+     */
+    boolean admit(StatementTraits traits, Request.Dates client) throws SqlFailure;
 
     /**
      * Executes a statement.

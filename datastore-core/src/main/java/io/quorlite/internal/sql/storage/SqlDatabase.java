@@ -72,6 +72,7 @@ public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
      * @param applySpace the disk space available for applying log entries
      * @param replicatesPages whether all members support page replication
      * @param hasDatabaseSettings whether all members follow a database's foreign key setting
+     * @param recordsDates whether all members enforce a database's record of the form of its dates
      * @param extensions the functions and collations of the embedding application
      */
     public record Environment(
@@ -86,6 +87,7 @@ public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
             ApplySpace applySpace,
             BooleanSupplier replicatesPages,
             BooleanSupplier hasDatabaseSettings,
+            BooleanSupplier recordsDates,
             SqlExtensions extensions) {
         /** Returns an environment without clients, in which log entries are applied on the calling thread. */
         public static Environment offline(Consumer<Throwable> fatal) {
@@ -113,6 +115,7 @@ public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
                     threads,
                     fatal,
                     ApplySpace.UNLIMITED,
+                    () -> true,
                     () -> true,
                     () -> true,
                     SqlExtensions.NONE);
@@ -263,7 +266,8 @@ public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
         }
         try {
             return LocalSession.open(
-                    limited -> session(taken, limited, elected).under(permit),
+                    limited ->
+                            session(taken, limited, elected).under(permit).recordingDates(environment.recordsDates()),
                     barrier,
                     timer,
                     sessions,

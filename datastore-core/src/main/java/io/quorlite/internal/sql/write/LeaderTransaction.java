@@ -9,6 +9,7 @@ import io.quorlite.internal.sql.common.SqlFailure;
 import io.quorlite.internal.sql.common.SqliteError;
 import io.quorlite.internal.sql.legacy.StatementRecorder;
 import io.quorlite.internal.sql.pages.FileImage;
+import io.quorlite.internal.sql.statement.DatabaseDates;
 import io.quorlite.internal.sql.statement.ReservedNames;
 import io.quorlite.internal.sql.statement.RowSink;
 import io.quorlite.internal.sql.statement.SchemaCheck;
@@ -21,6 +22,7 @@ import io.quorlite.internal.sql.statement.StatementTraits.Role;
 import io.quorlite.internal.sql.statement.StatementTraits.Rowid;
 import io.quorlite.internal.storage.files.FileModes;
 import io.quorlite.jdbc.session.Description;
+import io.quorlite.jdbc.session.Request;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -64,6 +66,7 @@ public final class LeaderTransaction implements StatementExecutor {
     private final TransactionTranscript transcript;
     private final ForeignKeySwitch foreignKeys;
 
+    private DateRecording dates;
     private Mode mode = Mode.FIRST_RUN;
     private @Nullable StatementRecorder recorder;
     private @Nullable DropGuard dropGuard;
@@ -84,6 +87,12 @@ public final class LeaderTransaction implements StatementExecutor {
         this.transcript = transcript;
         this.foreignKeys = new ForeignKeySwitch(writer, group, transcript.guardsDrops());
         this.sessionState = transcript.sessionState();
+        this.dates = newDateRecording();
+    }
+
+    private DateRecording newDateRecording() {
+        boolean finalized = transcript.recordsDates() && group.format() != GroupFormat.STATEMENTS;
+        return new DateRecording(writer.dates(), finalized, group.isForeignKeysOff());
     }
 
     /** Opens the transaction's savepoint. */
@@ -94,6 +103,7 @@ public final class LeaderTransaction implements StatementExecutor {
         recorder = group.newRecorder(transcript.seed());
         dropGuard = transcript.guardsDrops() && group.enforcesForeignKeys() ? new DropGuard(writer) : null;
         foreignKeys.reset();
+        dates = newDateRecording();
         statistics = null;
         sessionState = transcript.sessionState();
         writes = 0;
@@ -125,6 +135,18 @@ public final class LeaderTransaction implements StatementExecutor {
     @Override
     public StatementTraits traits(String sql) throws SqlFailure {
         return writer.traits(sql);
+    }
+
+    @Override
+    public boolean admit(StatementTraits traits, Request.Dates client) throws SqlFailure {
+        if (rolledBack) {
+            throw SqlFailure.ended();
+        }
+        try {
+            return dates.admit(traits, client) == DatabaseDates.Form.UTC;
+        } catch (SQLException e) {
+            throw undoStatement(SqliteError.of(e).failure());
+        }
     }
 
     /** Returns the values of {@code last_insert_rowid()} and {@code changes()} for the session's next statement. */
@@ -184,13 +206,13 @@ public final class LeaderTransaction implements StatementExecutor {
         if (substitutes != null) {
             return executeAll(substitutes, nowMillis, ordinal);
         }
-        writer.requireParameters(traits, parameters);
+        List<SqlValue> bound = writer.bindable(traits, parameters);
         boolean isQuery = traits.role() == Role.QUERY;
         try {
             if (!isQuery) {
                 beforeChange(traits);
             }
-            return isQuery ? query(traits, parameters, nowMillis, ordinal) : change(traits, parameters, nowMillis);
+            return isQuery ? query(traits, bound, nowMillis, ordinal) : change(traits, bound, nowMillis);
         } catch (SQLException e) {
             SqliteError error = SqliteError.of(e);
             SqlFailure limit = writer.limits().explain(error);
@@ -214,6 +236,10 @@ public final class LeaderTransaction implements StatementExecutor {
         }
         if (dropGuard != null) {
             dropGuard.beforeChange(traits);
+        }
+        DatabaseDates.Form assigned = DatabaseDates.assignedBy(traits);
+        if (assigned != null) {
+            change(assigned.dropOther(), List.of(), group.timeMillis());
         }
     }
 
@@ -253,7 +279,7 @@ public final class LeaderTransaction implements StatementExecutor {
     /**
      * Completes the transaction's writes. Makes virtual tables write their buffered rows, because an error during a
      * later transaction or the group's commit would affect other clients too. Checks the schema if the client has
-     * edited it directly.
+     * edited it directly, and records the form of a new database's dates.
      *
      * @throws SqlFailure if writing the buffered rows or the schema check fails, or if the {@link DropGuard} or
      *     {@link ForeignKeySwitch} rejects the commit; the caller must roll this transaction back
@@ -270,6 +296,10 @@ public final class LeaderTransaction implements StatementExecutor {
             publishStatistics();
             if (versionBeforeEdit != null) {
                 writer.finishSchemaEdit(Math.max(versionBeforeEdit, writer.schemaVersion()));
+            }
+            DatabaseDates.Form form = dates.pending();
+            if (changed && form != DatabaseDates.Form.NONE && group.replacement() == null) {
+                change(form.create(), List.of(), group.timeMillis());
             }
         } catch (SQLException e) {
             rolledBack = true;

@@ -5,6 +5,7 @@ import io.quorlite.internal.sql.common.SqlFailure;
 import io.quorlite.internal.sql.statement.SqlResult;
 import io.quorlite.internal.sql.statement.StatementExecutor;
 import io.quorlite.internal.sql.statement.StatementTraits;
+import io.quorlite.jdbc.session.Request;
 import java.util.List;
 
 /**
@@ -44,6 +45,15 @@ final class ResponseGate {
                     return executor.traits(sql);
                 } catch (SqlFailure failure) {
                     throw withheld(failure);
+                }
+            }
+
+            @Override
+            public boolean admit(StatementTraits traits, Request.Dates client) throws SqlFailure {
+                try {
+                    return executor.admit(traits, client);
+                } catch (SqlFailure failure) { // the record that rejects the statement may be uncommitted
+                    throw failure.kind() == SqlFailure.Kind.REFUSED ? SqlFailure.newGroup() : failure;
                 }
             }
 

@@ -12,6 +12,8 @@ import io.quorlite.internal.sql.common.SqliteError;
 import io.quorlite.internal.sql.common.TransactionRandom;
 import io.quorlite.internal.sql.statement.SqlResult;
 import io.quorlite.internal.sql.statement.StatementExecutor;
+import io.quorlite.internal.sql.statement.StatementTraits;
+import io.quorlite.jdbc.session.Request;
 import io.quorlite.jdbc.session.internal.HeapBudget;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,7 +33,8 @@ public final class TransactionTranscript {
 
     private static final int STATEMENT_OVERHEAD_BYTES = 64;
 
-    private record RecordedStatement(String sql, List<SqlValue> parameters, long timeMillis, boolean rowids) {}
+    private record RecordedStatement(
+            String sql, List<SqlValue> parameters, long timeMillis, boolean rowids, Request.Dates dates) {}
 
     private final long seed;
     private final TransactionRandom random;
@@ -42,6 +45,9 @@ public final class TransactionTranscript {
     private long bytes;
     private boolean rowids = true;
     private boolean guardDrops;
+    private Request.Dates dates = Request.Dates.NONE;
+    private boolean recordsDates;
+    private boolean utcDates;
     private OwnCommits ownCommits = OwnCommits.NONE;
     private int count;
     private boolean replayable = true;
@@ -123,6 +129,30 @@ public final class TransactionTranscript {
         return rowids;
     }
 
+    /**
+     * Sets the way in which the client stores the dates of the following statements.
+     *
+     * @param recorded whether all members enforce a database's record of that form
+     */
+    public void setDates(Request.Dates client, boolean recorded) {
+        dates = client;
+        recordsDates = recorded;
+    }
+
+    public boolean recordsDates() {
+        return recordsDates;
+    }
+
+    /** Checks a statement that is about to run against the database's form of dates. */
+    public void admit(StatementExecutor executor, StatementTraits traits) throws SqlFailure {
+        utcDates = executor.admit(traits, dates);
+    }
+
+    /** Returns whether the default form of dates applied to the last statement. */
+    public boolean hasUtcDates() {
+        return utcDates;
+    }
+
     /** Sets whether the transaction runs with a {@link DropGuard}. Must be called before the first write. */
     public void setGuardDrops(boolean guard) {
         guardDrops = guard;
@@ -165,16 +195,18 @@ public final class TransactionTranscript {
         SqlResult result;
         try {
             // Look up the statement's traits on every execution, because the schema may have changed.
-            result = executor.execute(executor.traits(sql), parameters, timeMillis, count);
+            StatementTraits traits = executor.traits(sql);
+            admit(executor, traits);
+            result = executor.execute(traits, parameters, timeMillis, count);
         } catch (SqlFailure failure) {
             if (failure.kind() == SqlFailure.Kind.STATEMENT
                     && !new SqliteError(failure.code(), "").isLimitOrMachineSpecific()) {
-                add(new RecordedStatement(sql, parameters, timeMillis, rowids));
+                add(new RecordedStatement(sql, parameters, timeMillis, rowids, dates));
                 resultHash.ended(failure.code(), 0);
             }
             throw failure;
         }
-        add(new RecordedStatement(sql, parameters, timeMillis, rowids));
+        add(new RecordedStatement(sql, parameters, timeMillis, rowids, dates));
         if (result.rows() != null) {
             result.rows().rows().forEach(resultHash::row);
         }
@@ -225,6 +257,7 @@ public final class TransactionTranscript {
                 new TransactionTranscript(seed, random, sessionState, SessionMemory.unlimited());
         for (RecordedStatement statement : statements) {
             replayed.setReturnRowids(statement.rowids);
+            replayed.setDates(statement.dates, recordsDates);
             long usedBytes = charged.usedBytes();
             try {
                 replayed.executeAndRecord(executor, statement.sql, statement.parameters, statement.timeMillis);

@@ -78,6 +78,7 @@ class ChunkedGroupsTest {
                         space,
                         () -> true,
                         () -> true,
+                        () -> false,
                         SqlExtensions.NONE));
         follower.reconcile(Set.of(1L));
         deliver(first.get(0));

@@ -124,6 +124,7 @@ class SqlDatabaseTest {
                         room,
                         () -> replicatesPages,
                         () -> false,
+                        () -> false,
                         SqlExtensions.NONE),
                 new SqlQuota(List.of()),
                 () -> {});
@@ -374,6 +375,7 @@ class SqlDatabaseTest {
                 fatal::set,
                 room,
                 () -> replicatesPages,
+                () -> false,
                 () -> false,
                 SqlExtensions.NONE);
         try (SqlDatabases all = new SqlDatabases(directory.resolve("follower"), surroundings)) {

@@ -3,8 +3,7 @@ package io.quorlite.jdbc.internal.orm;
 import io.quorlite.jdbc.internal.SessionConnection;
 import io.quorlite.jdbc.internal.metadata.SqliteNames;
 import io.quorlite.jdbc.internal.value.DateStorage;
-import io.quorlite.jdbc.internal.value.ObjectTypes;
-import io.quorlite.jdbc.internal.value.Storage;
+import io.quorlite.jdbc.internal.value.JavaTypes;
 import java.sql.Connection;
 import java.sql.JDBCType;
 import java.sql.SQLException;
@@ -127,7 +126,7 @@ final class SpringDataDialect extends AbstractDialect implements JdbcDialect {
         @Override
         public @Nullable Object convert(@Nullable Object value, TypeDescriptor from, TypeDescriptor to) {
             try {
-                return ObjectTypes.as(Storage.of(value), to.getObjectType(), dates);
+                return JavaTypes.read(JavaTypes.store(value, dates, null), to.getObjectType(), dates, null);
             } catch (SQLException e) {
                 throw new IllegalArgumentException(e.getMessage(), e);
             }

@@ -1,6 +1,5 @@
 package io.quorlite.jdbc.internal.value;
 
-import java.sql.Time;
 import java.sql.Timestamp;
 import java.text.ParsePosition;
 import java.text.SimpleDateFormat;
@@ -9,25 +8,26 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
+import java.time.OffsetTime;
+import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoField;
 import java.time.temporal.Temporal;
-import java.util.Calendar;
 import java.util.Date;
-import java.util.GregorianCalendar;
 import java.util.Locale;
 import java.util.TimeZone;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way in which a connection stores dates, as set by sqlite-jdbc's options {@code date_class},
- * {@code date_precision} and {@code date_string_format}.
+ * A form of dates that a connection names with sqlite-jdbc's options {@code date_class}, {@code date_precision} and
+ * {@code date_string_format}.
  *
  * @param seconds whether an integer counts seconds since 1970 instead of milliseconds
  * @param pattern the {@link SimpleDateFormat} pattern of a date that is stored as text
  */
-public record DateStorage(DateClass dateClass, boolean seconds, String pattern) {
+public record DateStorage(DateClass dateClass, boolean seconds, String pattern) implements DateForm {
     public static final DateStorage DEFAULT = new DateStorage(DateClass.INTEGER, false, "yyyy-MM-dd HH:mm:ss.SSS");
 
     /** The storage class in which dates are written. A real is a Julian day number in UTC. */
@@ -61,24 +61,34 @@ public record DateStorage(DateClass dateClass, boolean seconds, String pattern) 
         return value instanceof LocalTime time ? DateTimeFormatter.ISO_LOCAL_TIME.format(time) : value.toString();
     }
 
-    /** Returns a date's fields as {@code java.sql} computes them, which differs from {@code java.time} before 1900. */
-    private static Temporal fields(Date date, TimeZone zone) {
-        Calendar calendar = new GregorianCalendar(zone);
-        calendar.setTime(date);
-        int year = calendar.get(Calendar.YEAR);
-        LocalDate day = LocalDate.of(
-                        calendar.get(Calendar.ERA) == GregorianCalendar.AD ? year : 1 - year,
-                        calendar.get(Calendar.MONTH) + 1,
-                        1)
-                .plusDays(calendar.get(Calendar.DAY_OF_MONTH) - 1L);
-        LocalTime time = LocalTime.of(
-                calendar.get(Calendar.HOUR_OF_DAY),
-                calendar.get(Calendar.MINUTE),
-                calendar.get(Calendar.SECOND),
-                date instanceof Timestamp precise
-                        ? precise.getNanos()
-                        : calendar.get(Calendar.MILLISECOND) * 1_000_000);
-        return date instanceof java.sql.Date ? day : date instanceof Time ? time : day.atTime(time);
+    @Override
+    public Object toParameter(Object date, @Nullable TimeZone zone) {
+        return date instanceof Temporal temporal ? store(temporal) : store((Date) date, UtcDates.orDefault(zone));
+    }
+
+    @Override
+    public @Nullable Object read(Object stored, Class<?> type, @Nullable TimeZone zone) {
+        if (type == OffsetTime.class) {
+            return OffsetTime.parse(stored.toString());
+        }
+        TimeZone inZone = UtcDates.orDefault(zone);
+        if (type == LocalDateTime.class || type == LocalDate.class || type == LocalTime.class) {
+            LocalDateTime local = DateTimes.local(load(stored, inZone));
+            return local == null || type == LocalDateTime.class
+                    ? local
+                    : type == LocalDate.class ? local.toLocalDate() : local.toLocalTime();
+        }
+        boolean isTemporal = Temporal.class.isAssignableFrom(type);
+        Timestamp moment = isTemporal && dateClass == DateClass.ISO && stored instanceof String
+                ? DateTimes.timestamp(stored, DateTimes.UTC)
+                : DateTimes.timestamp(load(stored, inZone), inZone);
+        if (moment == null || !isTemporal) {
+            return moment == null ? null : UtcDates.asDate(moment, type);
+        }
+        ZonedDateTime zoned = moment.toInstant().atZone(ZoneId.systemDefault());
+        return type == Instant.class
+                ? zoned.toInstant()
+                : type == ZonedDateTime.class ? zoned : zoned.toOffsetDateTime();
     }
 
     /** Converts a date to the value to store. The time zone {@code zone} matters only if dates are stored as text. */
@@ -87,7 +97,7 @@ public record DateStorage(DateClass dateClass, boolean seconds, String pattern) 
             case INTEGER -> Long.valueOf(seconds ? date.getTime() / 1000 : date.getTime());
             case REAL -> Double.valueOf(date.getTime() / DateTimes.MILLIS_OF_A_DAY + DateTimes.JULIAN_DAY_OF_1970);
             case TEXT -> format(zone).format(date);
-            case ISO -> store(fields(date, zone));
+            case ISO -> store(DateTimes.fields(date, zone));
         };
     }
 

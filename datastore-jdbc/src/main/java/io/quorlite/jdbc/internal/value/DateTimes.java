@@ -1,16 +1,20 @@
 package io.quorlite.jdbc.internal.value;
 
+import java.sql.Time;
 import java.sql.Timestamp;
 import java.time.DateTimeException;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.OffsetDateTime;
+import java.time.OffsetTime;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
 import java.time.temporal.ChronoField;
+import java.time.temporal.Temporal;
 import java.time.temporal.TemporalAccessor;
 import java.util.Calendar;
+import java.util.Date;
 import java.util.GregorianCalendar;
 import java.util.TimeZone;
 import org.jspecify.annotations.Nullable;
@@ -71,14 +75,20 @@ public final class DateTimes {
             return new Timestamp(inZone.getTimeInMillis());
         }
         if (!(value instanceof String text)) {
-            return new Timestamp(Storage.toLong(value));
+            if (value instanceof Long millis) {
+                return new Timestamp(millis);
+            }
+            throw new DateTimeException("a blob is not a date");
         }
         TemporalAccessor parsed = parse(text);
         if (parsed instanceof OffsetDateTime moment) {
             return Timestamp.from(moment.toInstant());
         }
-        LocalDateTime local = local(parsed);
-        GregorianCalendar inZone = new GregorianCalendar(zone);
+        return timestamp(local(parsed), new GregorianCalendar(zone));
+    }
+
+    /** Returns the moment at which a calendar shows the given fields. Changes the calendar. */
+    static Timestamp timestamp(LocalDateTime local, GregorianCalendar inZone) {
         inZone.clear();
         inZone.set(Calendar.ERA, local.getYear() > 0 ? GregorianCalendar.AD : GregorianCalendar.BC);
         inZone.set(local.get(ChronoField.YEAR_OF_ERA), local.getMonthValue() - 1, local.getDayOfMonth());
@@ -105,7 +115,27 @@ public final class DateTimes {
         return moment == null ? null : moment.toLocalDateTime();
     }
 
-    private static TemporalAccessor parse(String text) {
+    /** Returns a date's fields as {@code java.sql} computes them, which differs from {@code java.time} before 1900. */
+    static Temporal fields(Date date, TimeZone zone) {
+        Calendar calendar = new GregorianCalendar(zone);
+        calendar.setTime(date);
+        int year = calendar.get(Calendar.YEAR);
+        LocalDate day = LocalDate.of(
+                        calendar.get(Calendar.ERA) == GregorianCalendar.AD ? year : 1 - year,
+                        calendar.get(Calendar.MONTH) + 1,
+                        1)
+                .plusDays(calendar.get(Calendar.DAY_OF_MONTH) - 1L);
+        LocalTime time = LocalTime.of(
+                calendar.get(Calendar.HOUR_OF_DAY),
+                calendar.get(Calendar.MINUTE),
+                calendar.get(Calendar.SECOND),
+                date instanceof Timestamp precise
+                        ? precise.getNanos()
+                        : calendar.get(Calendar.MILLISECOND) * 1_000_000);
+        return date instanceof java.sql.Date ? day : date instanceof Time ? time : day.atTime(time);
+    }
+
+    static TemporalAccessor parse(String text) {
         // SQLite separates date and time with a space, and ISO 8601 with a T.
         boolean blank = text.length() > 10 && text.charAt(10) == ' ';
         return TEXT.parseBest(
@@ -113,6 +143,7 @@ public final class DateTimes {
                 OffsetDateTime::from,
                 LocalDateTime::from,
                 LocalDate::from,
+                OffsetTime::from,
                 LocalTime::from);
     }
 
@@ -120,6 +151,6 @@ public final class DateTimes {
         if (parsed instanceof LocalDate date) {
             return date.atStartOfDay();
         }
-        return parsed instanceof LocalTime time ? time.atDate(LocalDate.EPOCH) : (LocalDateTime) parsed;
+        return parsed instanceof LocalTime time ? time.atDate(LocalDate.EPOCH) : LocalDateTime.from(parsed);
     }
 }

@@ -6,7 +6,6 @@ import java.io.Reader;
 import java.io.StringReader;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
-import java.net.MalformedURLException;
 import java.net.URL;
 import java.nio.charset.StandardCharsets;
 import java.sql.Array;
@@ -22,10 +21,8 @@ import java.sql.SQLException;
 import java.sql.SQLXML;
 import java.sql.Time;
 import java.sql.Timestamp;
-import java.time.DateTimeException;
 import java.util.Calendar;
 import java.util.Map;
-import java.util.TimeZone;
 import org.jspecify.annotations.Nullable;
 
 /** The {@code ResultSet} getters by column index, which convert a value to the requested Java type. */
@@ -33,14 +30,11 @@ public interface Getters extends ResultSet {
     /** Returns the column's raw value, in one of SQLite's storage classes. */
     @Nullable Object value(int column) throws SQLException;
 
-    DateStorage dates();
+    /** Returns the form of this result's dates. */
+    DateForm dates();
 
-    /** Returns the exception for a value that cannot be converted to {@code type}. */
-    static SQLException conversionError(String type, @Nullable Object value) {
-        String text = String.valueOf(Storage.toText(value));
-        String shown = text.length() > 40 ? text.substring(0, 40) + "…" : text;
-        return new SQLDataException("cannot convert \"" + shown + "\" to " + type, "22018");
-    }
+    /** Returns the number of fractional digits that the column's declared type gives a decimal; 0 if it gives none. */
+    int declaredScale(int column);
 
     @Override
     default @Nullable String getString(int column) throws SQLException {
@@ -49,47 +43,48 @@ public interface Getters extends ResultSet {
 
     @Override
     default boolean getBoolean(int column) throws SQLException {
-        return Storage.toLong(value(column)) != 0;
+        return Numbers.truth(value(column));
     }
 
     @Override
     default byte getByte(int column) throws SQLException {
-        return (byte) Storage.toLong(value(column));
+        return (byte) Numbers.integer(value(column), Byte.MIN_VALUE, Byte.MAX_VALUE, "a byte");
     }
 
     @Override
     default short getShort(int column) throws SQLException {
-        return (short) Storage.toLong(value(column));
+        return (short) Numbers.integer(value(column), Short.MIN_VALUE, Short.MAX_VALUE, "a short");
     }
 
     @Override
     default int getInt(int column) throws SQLException {
-        return (int) Storage.toLong(value(column));
+        return (int) Numbers.integer(value(column), Integer.MIN_VALUE, Integer.MAX_VALUE, "an int");
     }
 
     @Override
     default long getLong(int column) throws SQLException {
-        return Storage.toLong(value(column));
+        return Numbers.integer(value(column), Long.MIN_VALUE, Long.MAX_VALUE, "a long");
     }
 
     @Override
     default float getFloat(int column) throws SQLException {
-        return (float) Storage.toDouble(value(column));
+        return Numbers.single(value(column));
     }
 
     @Override
     default double getDouble(int column) throws SQLException {
-        return Storage.toDouble(value(column));
+        return Numbers.real(value(column));
     }
 
     @Override
     default @Nullable BigDecimal getBigDecimal(int column) throws SQLException {
-        String text = getString(column);
-        try {
-            return text == null ? null : new BigDecimal(text);
-        } catch (NumberFormatException e) {
-            throw conversionError("a number", text);
+        Object value = value(column);
+        if (value == null) {
+            return null;
         }
+        BigDecimal number = Numbers.decimal(value);
+        int scale = declaredScale(column);
+        return value instanceof Number && scale > number.scale() ? number.setScale(scale) : number;
     }
 
     @Override
@@ -104,31 +99,23 @@ public interface Getters extends ResultSet {
         return Storage.toBytes(value(column));
     }
 
-    private @Nullable Timestamp timestamp(int column, @Nullable Calendar calendar) throws SQLException {
-        Object value = value(column);
-        try {
-            TimeZone zone = calendar == null ? TimeZone.getDefault() : calendar.getTimeZone();
-            return DateTimes.timestamp(dates().load(value, zone), zone);
-        } catch (DateTimeException e) {
-            throw conversionError("a date or time", value);
-        }
+    private <T> @Nullable T read(int column, Class<T> type, @Nullable Calendar calendar) throws SQLException {
+        return JavaTypes.read(value(column), type, dates(), calendar == null ? null : calendar.getTimeZone());
     }
 
     @Override
     default @Nullable Date getDate(int column, @Nullable Calendar calendar) throws SQLException {
-        Timestamp moment = timestamp(column, calendar);
-        return moment == null ? null : new Date(moment.getTime());
+        return read(column, Date.class, calendar);
     }
 
     @Override
     default @Nullable Time getTime(int column, @Nullable Calendar calendar) throws SQLException {
-        Timestamp moment = timestamp(column, calendar);
-        return moment == null ? null : new Time(moment.getTime());
+        return read(column, Time.class, calendar);
     }
 
     @Override
     default @Nullable Timestamp getTimestamp(int column, @Nullable Calendar calendar) throws SQLException {
-        return timestamp(column, calendar);
+        return read(column, Timestamp.class, calendar);
     }
 
     @Override
@@ -143,7 +130,7 @@ public interface Getters extends ResultSet {
 
     @Override
     default @Nullable Timestamp getTimestamp(int column) throws SQLException {
-        return timestamp(column, null);
+        return read(column, Timestamp.class, null);
     }
 
     @Override
@@ -151,7 +138,7 @@ public interface Getters extends ResultSet {
         if (type == null) {
             throw new SQLDataException("the requested type must not be null", "22004");
         }
-        return type.cast(ObjectTypes.as(value(column), type, dates()));
+        return type == BigDecimal.class ? type.cast(getBigDecimal(column)) : read(column, type, null);
     }
 
     @Override
@@ -212,12 +199,7 @@ public interface Getters extends ResultSet {
 
     @Override
     default @Nullable URL getURL(int column) throws SQLException {
-        String text = getString(column);
-        try {
-            return text == null ? null : new URL(text);
-        } catch (MalformedURLException e) {
-            throw conversionError("a URL", text);
-        }
+        return read(column, URL.class, null);
     }
 
     @Override

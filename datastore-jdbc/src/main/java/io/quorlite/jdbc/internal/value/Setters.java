@@ -17,28 +17,31 @@ import java.sql.SQLType;
 import java.sql.SQLXML;
 import java.sql.Time;
 import java.sql.Timestamp;
-import java.time.temporal.Temporal;
+import java.sql.Types;
 import java.util.Calendar;
-import java.util.TimeZone;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@code PreparedStatement} setters, which convert Java values to SQLite's storage classes. SQL type arguments are
- * ignored, because SQLite converts a value according to its column's type affinity.
+ * The {@code PreparedStatement} setters, which convert Java values as {@link JavaTypes} specifies. Most SQL type
+ * arguments are ignored, because SQLite converts a value according to its column's type affinity.
  */
 public interface Setters extends PreparedStatement {
-    /** Sets a parameter to a value of one of SQLite's storage classes. */
+    /** Sets a parameter to a result of {@link JavaTypes#store}. */
     void set(int parameter, @Nullable Object value) throws SQLException;
 
-    DateStorage dates();
+    /** Returns the form of this statement's date parameters. */
+    DateForm dates();
 
     private void setConverted(int parameter, @Nullable Object value, @Nullable Calendar calendar) throws SQLException {
-        if (value instanceof java.util.Date date) {
-            set(parameter, dates().store(date, calendar == null ? TimeZone.getDefault() : calendar.getTimeZone()));
-        } else if (value instanceof Temporal temporal) {
-            set(parameter, dates().store(temporal));
+        set(parameter, JavaTypes.store(value, dates(), calendar == null ? null : calendar.getTimeZone()));
+    }
+
+    /** Sets a parameter of a given SQL type, which selects the day or the time of day of a {@code java.util.Date}. */
+    private void setTyped(int parameter, @Nullable Object value, @Nullable Integer type) throws SQLException {
+        if (value instanceof java.util.Date date && type != null && (type == Types.DATE || type == Types.TIME)) {
+            setConverted(parameter, type == Types.DATE ? new Date(date.getTime()) : new Time(date.getTime()), null);
         } else {
-            set(parameter, Storage.of(value));
+            setConverted(parameter, value, null);
         }
     }
 
@@ -79,32 +82,32 @@ public interface Setters extends PreparedStatement {
 
     @Override
     default void setFloat(int parameter, float value) throws SQLException {
-        set(parameter, (double) value);
+        set(parameter, JavaTypes.real(value));
     }
 
     @Override
     default void setDouble(int parameter, double value) throws SQLException {
-        set(parameter, value);
+        set(parameter, JavaTypes.real(value));
     }
 
     @Override
     default void setBigDecimal(int parameter, @Nullable BigDecimal value) throws SQLException {
-        set(parameter, Storage.of(value));
+        setConverted(parameter, value, null);
     }
 
     @Override
     default void setString(int parameter, @Nullable String value) throws SQLException {
-        set(parameter, value);
+        set(parameter, Storage.wellFormed(value));
     }
 
     @Override
     default void setNString(int parameter, @Nullable String value) throws SQLException {
-        set(parameter, value);
+        set(parameter, Storage.wellFormed(value));
     }
 
     @Override
     default void setBytes(int parameter, byte @Nullable [] value) throws SQLException {
-        set(parameter, Storage.of(value));
+        setConverted(parameter, value, null);
     }
 
     @Override
@@ -145,22 +148,22 @@ public interface Setters extends PreparedStatement {
 
     @Override
     default void setObject(int parameter, @Nullable Object value, int type) throws SQLException {
-        setConverted(parameter, value, null);
+        setTyped(parameter, value, type);
     }
 
     @Override
     default void setObject(int parameter, @Nullable Object value, int type, int scaleOrLength) throws SQLException {
-        setConverted(parameter, value, null);
+        setTyped(parameter, value, type);
     }
 
     @Override
     default void setObject(int parameter, @Nullable Object value, SQLType type) throws SQLException {
-        setConverted(parameter, value, null);
+        setTyped(parameter, value, type.getVendorTypeNumber());
     }
 
     @Override
     default void setObject(int parameter, @Nullable Object value, SQLType type, int scaleOrLength) throws SQLException {
-        setConverted(parameter, value, null);
+        setTyped(parameter, value, type.getVendorTypeNumber());
     }
 
     @Override
@@ -256,22 +259,22 @@ public interface Setters extends PreparedStatement {
 
     @Override
     default void setBlob(int parameter, @Nullable Blob value) throws SQLException {
-        set(parameter, Storage.of(value));
+        setConverted(parameter, value, null);
     }
 
     @Override
     default void setClob(int parameter, @Nullable Clob value) throws SQLException {
-        set(parameter, Storage.of(value));
+        setConverted(parameter, value, null);
     }
 
     @Override
     default void setNClob(int parameter, @Nullable NClob value) throws SQLException {
-        set(parameter, Storage.of(value));
+        setConverted(parameter, value, null);
     }
 
     @Override
     default void setURL(int parameter, @Nullable URL value) throws SQLException {
-        set(parameter, Storage.of(value));
+        setConverted(parameter, value, null);
     }
 
     @Override

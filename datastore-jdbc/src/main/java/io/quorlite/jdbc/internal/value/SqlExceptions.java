@@ -2,6 +2,7 @@ package io.quorlite.jdbc.internal.value;
 
 import io.quorlite.jdbc.session.Condition;
 import io.quorlite.jdbc.session.SessionException;
+import java.nio.charset.StandardCharsets;
 import java.sql.SQLDataException;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
@@ -11,6 +12,7 @@ import java.sql.SQLSyntaxErrorException;
 import java.sql.SQLTimeoutException;
 import java.sql.SQLTransactionRollbackException;
 import java.sql.SQLTransientConnectionException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Converts a {@link SessionException} to the {@code SQLException} subclass and SQLState that Spring, Hibernate, jOOQ
@@ -44,6 +46,20 @@ public final class SqlExceptions {
 
     public static SQLException of(Condition condition, String message) {
         return of(new SessionException(condition, message));
+    }
+
+    /**
+     * Returns the exception for a stored value that cannot be converted to {@code type}.
+     *
+     * @param reason the end of the message; may be empty
+     */
+    static SQLException conversion(@Nullable Object value, String type, String reason) {
+        return of(Condition.DATATYPE, "cannot convert " + shown(value) + " to " + type + reason);
+    }
+
+    static String shown(@Nullable Object value) {
+        String text = value instanceof byte[] blob ? new String(blob, StandardCharsets.UTF_8) : String.valueOf(value);
+        return '"' + (text.length() > 40 ? text.substring(0, 40) + "…" : text) + '"';
     }
 
     /** Returns the exception for a JDBC feature that this driver does not support. */

@@ -1,7 +1,6 @@
 /**
- * Conversions between SQLite values and Java values. SQLite stores nulls, integers, reals, text and blobs, and converts
- * each to the requested type. {@link io.quorlite.jdbc.internal.value.Storage} reproduces these conversions, so that a
- * client needs no SQLite library to read results.
+ * Conversions between SQLite values and Java values, which need no SQLite library.
+ * {@link io.quorlite.jdbc.internal.value.JavaTypes} is the table of the supported types.
  */
 @NullMarked
 package io.quorlite.jdbc.internal.value;

@@ -55,11 +55,11 @@ final class HranaException extends Exception {
             case NO_MEMORY -> "SQLITE_NOMEM";
             case TOO_LARGE -> "SQLITE_TOOBIG";
             case NOT_ALLOWED -> "SQLITE_AUTH";
-            case DATATYPE -> "SQLITE_MISMATCH";
+            case DATATYPE, OUT_OF_RANGE -> "SQLITE_MISMATCH";
             case PARAMETERS -> "ARGS_INVALID";
             case DISK -> "SQLITE_IOERR";
             case CORRUPT -> "SQLITE_CORRUPT";
-            case REFUSED, SYNTAX, OTHER -> "SQLITE_ERROR";
+            case REFUSED, DATE_CLASS, SYNTAX, OTHER -> "SQLITE_ERROR";
         };
         return new HranaException(code, message);
     }

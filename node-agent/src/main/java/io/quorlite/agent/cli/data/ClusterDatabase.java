@@ -32,6 +32,8 @@ import java.util.Objects;
  * client port of the selected node.
  */
 public final class ClusterDatabase implements Database {
+    private static final Map<String, String> NO_DATES = Map.of("date_class", "none");
+
     /**
      * The default timeout for connecting to the node and for admin API calls. The JDBC driver's default of 5 seconds is
      * too short: the {@code sql} command runs at a low CPU priority, so on a busy host merely loading the driver's
@@ -112,10 +114,10 @@ public final class ClusterDatabase implements Database {
                 Path socket = local.socket().resolveSibling("etcd.sock");
                 if (Files.exists(socket)) {
                     return new QuorliteDataSource(
-                            RemoteDatabase.ofThisHost(UnixDomainSocketAddress.of(socket), name, options));
+                            RemoteDatabase.ofThisHost(UnixDomainSocketAddress.of(socket), name, options), NO_DATES);
                 }
             }
-            return new QuorliteDataSource(overTcp(command, node, name, options));
+            return new QuorliteDataSource(overTcp(command, node, name, options), NO_DATES);
         } catch (SessionException e) {
             throw new AgentException(ExitCode.UNREACHABLE, "UNREACHABLE", e.getMessage(), "");
         }

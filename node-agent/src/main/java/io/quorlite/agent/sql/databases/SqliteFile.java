@@ -3,7 +3,9 @@ package io.quorlite.agent.sql.databases;
 import io.quorlite.agent.sql.shell.Names;
 import io.quorlite.agent.sql.shell.SqlErrors;
 import io.quorlite.internal.sql.common.SqliteError;
+import io.quorlite.internal.sql.statement.DatabaseDates;
 import io.quorlite.internal.sql.statement.DatabaseForeignKeys;
+import io.quorlite.internal.sql.statement.ReservedNames;
 import io.quorlite.node.internal.host.config.TemporaryDirectory;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ExitCode;
@@ -182,6 +184,10 @@ public final class SqliteFile implements AutoCloseable {
         }
     }
 
+    boolean hasUtcDates() throws SQLException {
+        return DatabaseDates.Form.UTC.word().equals(text(DatabaseDates.QUERY));
+    }
+
     boolean enforcesForeignKeys() throws SQLException {
         return number(DatabaseForeignKeys.IS_ON) == 1;
     }
@@ -266,7 +272,7 @@ public final class SqliteFile implements AutoCloseable {
         List<String> others = new ArrayList<>();
         for (String[] each : rows(
                 "SELECT type, name, tbl_name, sql FROM sqlite_schema WHERE sql IS NOT NULL AND substr(name, 1, 7) <> 'sqlite_'"
-                        + " AND name NOT IN ('" + INTERNAL_TABLE + "', '" + DatabaseForeignKeys.VIEW + "')"
+                        + " AND name NOT IN ('" + INTERNAL_TABLE + "', " + ReservedNames.SETTING_VIEWS + ")"
                         + " ORDER BY type = 'view', type = 'trigger', rowid",
                 row -> new String[] {row.getString(1), row.getString(2), row.getString(3), row.getString(4)})) {
             if (shadowTables.contains(each[2]) || opaque.contains(each[2])) {

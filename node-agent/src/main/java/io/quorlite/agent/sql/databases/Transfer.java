@@ -19,6 +19,7 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
@@ -30,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 public final class Transfer implements AutoCloseable {
+    private static final Set<String> NO_DATE_RECORD =
+            Set.of(Condition.DATE_CLASS.sqlState(), Condition.REFUSED.sqlState());
+
     /**
      * The maximum number of rows that the import inserts in one transaction. A transaction must fit in one Raft log
      * entry.
@@ -208,6 +212,7 @@ public final class Transfer implements AutoCloseable {
                             + " needs an extension, and cannot be copied row by row.",
                     "Convert the file to UTF-8, or drop the table in a copy of the file.");
         }
+        copyDateRecord();
         if (!source.enforcesForeignKeys()) {
             target.execute("PRAGMA quorlite_foreign_keys = OFF");
         }
@@ -245,6 +250,19 @@ public final class Transfer implements AutoCloseable {
             String value = source.text("PRAGMA " + number);
             if (value != null && !value.equals("0")) {
                 target.execute("PRAGMA " + number + " = " + value);
+            }
+        }
+    }
+
+    /** Sets the form of the target's dates. Otherwise its first write would record the default form for any file. */
+    private void copyDateRecord() throws SQLException {
+        boolean utc = source.hasUtcDates();
+        try {
+            target.execute("PRAGMA quorlite_date_class = " + (utc ? "utc" : "explicit"));
+        } catch (SQLException e) {
+            // A cluster that rejects the pragma records nothing, which is right for a file without the record.
+            if (utc || !NO_DATE_RECORD.contains(String.valueOf(e.getSQLState()))) {
+                throw e;
             }
         }
     }

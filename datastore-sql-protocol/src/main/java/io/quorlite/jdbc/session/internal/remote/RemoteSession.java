@@ -265,10 +265,7 @@ public final class RemoteSession implements Session {
         Rows rows = result.rows();
         return rows == null
                 ? result
-                : new Result(
-                        new Rows(rows.columns(), withClientCursorId(rows.first())),
-                        result.changes(),
-                        result.insertedRowid());
+                : new Result(rows.with(withClientCursorId(rows.first())), result.changes(), result.insertedRowid());
     }
 
     private Page withClientCursorId(Page page) {
@@ -349,7 +346,12 @@ public final class RemoteSession implements Session {
         }
         changed |= RequestEffects.mayChange(request);
         Transaction first = pendingBegin != null ? pendingBegin : inTransaction ? null : request.transaction();
-        Results results = call(new Execute(request), 0, SessionResponse::results);
+        Results results;
+        try {
+            results = call(new Execute(request), 0, SessionResponse::results);
+        } catch (SessionException e) {
+            throw SessionCall.explain(e);
+        }
         hostMayHaveChanged = hostMayHaveChanged && (first == null || !RequestEffects.provesUpToDate(request, first));
         if (calls > 0) { // otherwise the results were recovered, and the session that ran the write is gone
             lastWrite.recordSucceeded(request, results);

@@ -1,10 +1,13 @@
 package io.quorlite.jdbc.session.internal.remote;
 
+import io.quorlite.jdbc.session.Condition;
 import io.quorlite.jdbc.session.Request;
+import io.quorlite.jdbc.session.SessionException;
 import io.quorlite.jdbc.session.Transaction;
 import io.quorlite.jdbc.session.Transaction.ReadLevel;
 import io.quorlite.jdbc.session.internal.ByteReader;
 import io.quorlite.jdbc.session.internal.ByteWriter;
+import io.quorlite.jdbc.session.internal.DecimalText;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +26,9 @@ record SessionCall(List<Long> discarded, @Nullable Transaction begin, Step step)
     private static final int COMMIT = 4;
     private static final int ROLLBACK = 5;
     private static final int PROBE = 6;
+
+    /** An execution that binds a date. It has its own kind, so that a server without the date record rejects it. */
+    private static final int EXECUTE_WITH_DATES = 7;
 
     /**
      * The maximum number of parameter sets (batch entries) in one call. It equals the maximum number of statements in a
@@ -80,8 +86,8 @@ record SessionCall(List<Long> discarded, @Nullable Transaction begin, Step step)
     }
 
     private int kind() {
-        if (step instanceof Execute) {
-            return EXECUTE;
+        if (step instanceof Execute execute) {
+            return execute.request().dates() == Request.Dates.BOUND ? EXECUTE_WITH_DATES : EXECUTE;
         }
         if (step instanceof Describe) {
             return DESCRIBE;
@@ -108,12 +114,23 @@ record SessionCall(List<Long> discarded, @Nullable Transaction begin, Step step)
         for (@Nullable Object[] values : request.parameters()) {
             out.number(values.length);
             for (Object value : values) {
-                out.value(value);
+                out.value(value instanceof DecimalText decimal ? decimal.text() : value);
             }
         }
         out.number(request.pageRows()).number(request.timeoutMillis());
         write(out, request.transaction());
         out.octet(request.rowids() ? 1 : 0);
+        // Releases before 0.7 neither write nor read the rest.
+        out.octet(request.dates().ordinal());
+        for (int set = 0; set < request.parameters().size(); set++) {
+            @Nullable Object[] values = request.parameters().get(set);
+            for (int i = 0; i < values.length; i++) {
+                if (values[i] instanceof DecimalText) {
+                    out.number(set + 1).number(i);
+                }
+            }
+        }
+        out.number(0);
     }
 
     /**
@@ -121,7 +138,7 @@ record SessionCall(List<Long> discarded, @Nullable Transaction begin, Step step)
      * input.
      */
     static boolean isExecute(ByteReader in) {
-        return in.peek() == EXECUTE;
+        return in.peek() == EXECUTE || in.peek() == EXECUTE_WITH_DATES;
     }
 
     /**
@@ -141,16 +158,30 @@ record SessionCall(List<Long> discarded, @Nullable Transaction begin, Step step)
 
     private static Step step(int kind, ByteReader in) {
         return switch (kind) {
-            case EXECUTE -> new Execute(request(in));
+            case EXECUTE, EXECUTE_WITH_DATES -> new Execute(request(in));
             case DESCRIBE -> new Describe(in.text());
             case FETCH -> new Fetch(in.number(), in.integer());
             case COMMIT -> new Commit();
             case ROLLBACK -> new Rollback();
             case PROBE -> new Probe(in.integer());
-            default ->
-                throw new MalformedMessageException("the server does not support request type " + kind
-                        + ": it runs an older version than the client");
+            default -> throw new MalformedMessageException(unsupported(kind));
         };
+    }
+
+    /** Returns the error text for an unknown kind of call. All releases use this text, and it has no code. */
+    private static String unsupported(int kind) {
+        return "the server does not support request type " + kind + ": it runs an older version than the client";
+    }
+
+    /** Replaces the error of a server that has no date record. Returns any other error unchanged. */
+    static SessionException explain(SessionException failure) {
+        return failure.getMessage().equals(unsupported(EXECUTE_WITH_DATES))
+                ? new SessionException(
+                        Condition.DATE_CLASS,
+                        "cannot bind a date in the default form, because a node runs a release before 0.7. Until the"
+                                + " cluster is upgraded, name the form of the stored dates with the option date_class."
+                                + " Release 0.6 used date_class=integer by default")
+                : failure;
     }
 
     private static Transaction transaction(ByteReader in) {
@@ -183,6 +214,26 @@ record SessionCall(List<Long> discarded, @Nullable Transaction begin, Step step)
             }
             sets.add(values);
         }
-        return new Request(sql, sets, in.integer(), in.integer(), transaction(in), in.octet() != 0);
+        return new Request(sql, sets, in.integer(), in.integer(), transaction(in), in.octet() != 0, types(in, sets));
+    }
+
+    /** Reads the end of a request: marks the decimals among {@code sets}, and returns the client's dates. */
+    private static Request.Dates types(ByteReader in, List<@Nullable Object[]> sets) {
+        if (in.remaining() == 0) {
+            return Request.Dates.OLD_DRIVER;
+        }
+        int dates = in.octet();
+        if (dates >= Request.Dates.values().length) {
+            throw in.malformed("unknown form of dates " + dates);
+        }
+        for (int set = in.integer(); set > 0; set = in.integer()) {
+            int index = in.integer();
+            @Nullable Object[] values = set <= sets.size() ? sets.get(set - 1) : new Object[0];
+            if (index >= values.length || !(values[index] instanceof String text)) {
+                throw in.malformed("a decimal is not among the text parameters");
+            }
+            values[index] = new DecimalText(text);
+        }
+        return Request.Dates.values()[dates];
     }
 }

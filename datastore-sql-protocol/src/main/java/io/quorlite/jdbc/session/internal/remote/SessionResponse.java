@@ -34,6 +34,10 @@ final class SessionResponse {
         return (session.inTransaction() ? IN_TRANSACTION : 0) | (session.hasConnectionState() ? connectionState : 0);
     }
 
+    private static final int NO_ROWS = 0;
+    private static final int ROWS = 1;
+    private static final int ROWS_WITH_UTC_DATES = 2; // older clients read any other value than 0 as ROWS
+
     private static final int NOT_NULL = 1;
     private static final int AUTO_INCREMENT = 2;
 
@@ -52,7 +56,7 @@ final class SessionResponse {
         for (Result result : results.all()) {
             out.number(result.changes()).value(result.insertedRowid());
             Rows rows = result.rows();
-            out.octet(rows == null ? 0 : 1);
+            out.octet(rows == null ? NO_ROWS : rows.utcDates() ? ROWS_WITH_UTC_DATES : ROWS);
             if (rows != null) {
                 write(out, rows.columns());
                 write(out, rows.first());
@@ -65,7 +69,8 @@ final class SessionResponse {
         for (int count = in.count(); count > 0; count--) {
             long changes = in.number();
             Long rowid = in.value() instanceof Long number ? number : null;
-            Rows rows = in.octet() == 0 ? null : new Rows(columns(in), page(in));
+            int kind = in.octet();
+            Rows rows = kind == NO_ROWS ? null : new Rows(columns(in), page(in), kind == ROWS_WITH_UTC_DATES);
             results.add(new Result(rows, changes, rowid));
         }
         return new Results(results);

@@ -65,8 +65,14 @@ class MessagesTest {
     @Test
     void callsRoundTrip() {
         Transaction transaction = new Transaction(true, true, ReadLevel.STALE);
-        Request request =
-                new Request("SELECT ?", List.of(VALUES, new Object[0], new Object[] {5L}), 7, 9, transaction, false);
+        Request request = new Request(
+                "SELECT ?",
+                List.of(VALUES, new Object[0], new Object[] {5L}),
+                7,
+                9,
+                transaction,
+                false,
+                Request.Dates.BOUND);
         SessionCall call = sent(new SessionCall(List.of(3L, 1L << 40), transaction, new SessionCall.Execute(request)));
         assertThat(call.discarded()).containsExactly(3L, 1L << 40);
         assertThat(call.begin()).isEqualTo(transaction);

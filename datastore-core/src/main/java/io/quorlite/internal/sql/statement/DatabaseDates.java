@@ -1,0 +1,196 @@
+package io.quorlite.internal.sql.statement;
+
+import io.quorlite.internal.sql.common.SqlFailure;
+import io.quorlite.internal.sql.common.SqliteError;
+import io.quorlite.internal.sql.statement.StatementTraits.Effect;
+import io.quorlite.internal.sql.statement.StatementTraits.Role;
+import io.quorlite.internal.storage.sqlite.SqliteDatabase;
+import io.quorlite.jdbc.session.Condition;
+import io.quorlite.jdbc.session.Request;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A database's record of the form of its dates, {@code PRAGMA quorlite_date_class}, as one connection sees it. Decides
+ * which clients the database admits. Not thread-safe.
+ *
+ * <p>The record is a view with a reserved name. It is therefore transactional, and is replicated, backed up and
+ * exported with the database's pages.
+ */
+public final class DatabaseDates {
+    public static final String PRAGMA = "quorlite_date_class";
+
+    private static final String VIEW_PREFIX = ReservedNames.PREFIX + "_dates_";
+
+    /** A query that returns the recorded form's {@link Form#word()}, also in a plain SQLite file. */
+    public static final String QUERY = "SELECT coalesce((SELECT substr(name, " + (VIEW_PREFIX.length() + 1)
+            + ") FROM main.sqlite_schema WHERE type = 'view' AND name IN ('" + Form.UTC.view() + "', '"
+            + Form.EXPLICIT.view() + "') ORDER BY name), 'none') AS " + PRAGMA;
+
+    private static final String TABLES = "SELECT '\"' || replace(name, '\"', '\"\"') || '\"' FROM main.sqlite_schema"
+            + " WHERE type = 'table' AND rootpage > 0 AND substr(name, 1, 7) <> 'sqlite_' AND name <> '"
+            + ReservedNames.PREFIX + "'";
+
+    /** A value of the record. */
+    public enum Form {
+        /** The driver's default form: sortable text, with instants in UTC. */
+        UTC,
+        /** Each JDBC client names its own {@code date_class}. */
+        EXPLICIT,
+        /** The database has no record. */
+        NONE;
+
+        /** Returns the value of the pragma. */
+        public String word() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+
+        /** Returns the name of the view that records this form. */
+        public String view() {
+            return VIEW_PREFIX + word();
+        }
+
+        /** Returns the statement that records this form, if the other form is not recorded. */
+        public StatementTraits create() {
+            return schemaChange("CREATE VIEW IF NOT EXISTS main." + view() + " AS SELECT 1");
+        }
+
+        /** Returns the statement that removes the record of the other form. */
+        public StatementTraits dropOther() {
+            return schemaChange("DROP VIEW IF EXISTS main." + (this == UTC ? EXPLICIT : UTC).view());
+        }
+
+        private static StatementTraits schemaChange(String sql) {
+            return StatementTraits.of(Role.WRITE, sql, Set.of(Effect.CHANGES_SCHEMA));
+        }
+    }
+
+    private static final StatementTraits RECORD_UTC = Form.UTC.create();
+    private static final StatementTraits RECORD_EXPLICIT = Form.EXPLICIT.create();
+
+    private final Connection connection;
+    private @Nullable Form recorded; // null if the schema may have changed
+
+    /** Whether the last check found a row. Most statements trust that result, so that they do not search again. */
+    private boolean hadRows;
+
+    DatabaseDates(Connection connection) {
+        this.connection = connection;
+    }
+
+    /** Returns the traits of the pragma that reads or assigns the record. */
+    static StatementTraits traits(Pragma pragma) throws SqlFailure {
+        String argument = pragma.argument();
+        if (argument == null) {
+            return StatementTraits.of(Role.QUERY, QUERY);
+        }
+        return switch (argument.toLowerCase(Locale.ROOT)) {
+            case "utc" -> RECORD_UTC;
+            case "explicit" -> RECORD_EXPLICIT;
+            default -> throw SqlFailure.refused("PRAGMA " + PRAGMA + " needs utc or explicit, but got " + argument);
+        };
+    }
+
+    /** Returns the form that a client's statement assigns, or null for any other statement. */
+    public static @Nullable Form assignedBy(StatementTraits traits) {
+        return traits == RECORD_UTC ? Form.UTC : traits == RECORD_EXPLICIT ? Form.EXPLICIT : null;
+    }
+
+    /** Returns the form that a database has recorded. */
+    public static Form read(Connection connection) throws SQLException {
+        try (Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery(QUERY)) {
+            row.next();
+            return Form.valueOf(row.getString(1).toUpperCase(Locale.ROOT));
+        }
+    }
+
+    void schemaChanged() {
+        recorded = null;
+        hadRows = false;
+    }
+
+    /** Returns the recorded form, including changes of the open transaction. */
+    public Form recorded() throws SQLException {
+        Form known = recorded;
+        if (known == null) {
+            known = read(connection);
+            recorded = known;
+        }
+        return known;
+    }
+
+    /**
+     * Returns the form that applies to a client: the recorded one or, if the database has neither a record nor a row,
+     * the client's own.
+     */
+    public Form formFor(Request.Dates client) throws SQLException {
+        if (recorded() != Form.NONE || client == Request.Dates.OLD_DRIVER) {
+            return recorded();
+        }
+        if (!hadRows || client == Request.Dates.BOUND) {
+            hadRows = hasRows();
+        }
+        return hadRows ? Form.NONE : client == Request.Dates.EXPLICIT ? Form.EXPLICIT : Form.UTC;
+    }
+
+    private boolean hasRows() throws SQLException {
+        List<String> tables = new ArrayList<>();
+        try (Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery(TABLES)) {
+            while (row.next()) {
+                tables.add(row.getString(1));
+            }
+        }
+        try {
+            for (String table : tables) {
+                if (SqliteDatabase.queryLong(connection, "SELECT EXISTS(SELECT 1 FROM main." + table + ")") != 0) {
+                    return true;
+                }
+            }
+            return false;
+        } catch (SQLException e) {
+            if (SqliteError.of(e).isMachineSpecific()) {
+                throw e;
+            }
+            return true; // the table needs a collation that this member lacks, and may have rows
+        }
+    }
+
+    /** Throws if a statement of {@code client} could mix two forms of dates in a database of the form {@code form}. */
+    public static void admit(Request.Dates client, Form form, boolean writes) throws SqlFailure {
+        if (client == Request.Dates.BOUND && form != Form.UTC) {
+            throw refused("cannot bind a date, because this database may store its dates in another form than the"
+                    + " default, utc. Either convert the database with 'node-agent sql convert-dates' (with the Spring"
+                    + " Boot starter: quorlite.convert-dates), or name its form with the option date_class. Releases up"
+                    + " to 0.6 used date_class=integer by default");
+        }
+        if (client == Request.Dates.EXPLICIT && form == Form.UTC) {
+            throw refused("the connection's date options conflict with this database, which stores its dates in the"
+                    + " form utc. Remove the options date_class, date_precision and date_string_format");
+        }
+        if (client == Request.Dates.OLD_DRIVER && form == Form.UTC && writes) {
+            throw refused("this driver cannot write to this database, because the database stores its dates in the"
+                    + " form utc, which the driver does not know. Upgrade the driver to release 0.7 or later");
+        }
+    }
+
+    /** Returns the error for a write that needs a record while a rollback to a release that ignores it is possible. */
+    public static SqlFailure notFinalized() {
+        return refused("the database cannot record the form of its dates until the upgrade to 0.7 is finalized"
+                + " ('node-agent upgrade finalize' or Datastore.finalizeUpgrade()). Until then, a connection that binds"
+                + " dates must name their form with the option date_class. Release 0.6 used date_class=integer by"
+                + " default");
+    }
+
+    private static SqlFailure refused(String message) {
+        return SqlFailure.refused(Condition.DATE_CLASS, message);
+    }
+}

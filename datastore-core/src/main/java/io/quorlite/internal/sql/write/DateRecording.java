@@ -1,0 +1,56 @@
+package io.quorlite.internal.sql.write;
+
+import io.quorlite.internal.sql.common.SqlFailure;
+import io.quorlite.internal.sql.statement.DatabaseDates;
+import io.quorlite.internal.sql.statement.DatabaseDates.Form;
+import io.quorlite.internal.sql.statement.StatementTraits;
+import io.quorlite.jdbc.session.Request;
+import java.sql.SQLException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides which {@link DatabaseDates} record one transaction leaves. A transaction that writes to a database without a
+ * record and without rows records its client's form when it commits. Not thread-safe.
+ */
+final class DateRecording {
+    private final DatabaseDates dates;
+    private final boolean finalized;
+    private final boolean foreignKeysOff;
+
+    /** The form that applied to the transaction's first write, if the database had no record; otherwise null. */
+    private @Nullable Form atFirstWrite;
+
+    /**
+     * Creates the state of a transaction that has not written yet.
+     *
+     * @param finalized whether all members enforce the record
+     * @param foreignKeysOff whether the client's connection has turned foreign keys off
+     */
+    DateRecording(DatabaseDates dates, boolean finalized, boolean foreignKeysOff) {
+        this.dates = dates;
+        this.finalized = finalized;
+        this.foreignKeysOff = foreignKeysOff;
+    }
+
+    /** Checks a client's statement that is about to run, and returns the form that applies to it. */
+    Form admit(StatementTraits traits, Request.Dates client) throws SQLException, SqlFailure {
+        boolean writes = traits.role() == StatementTraits.Role.WRITE;
+        Form form = atFirstWrite != null && dates.recorded() == Form.NONE ? atFirstWrite : dates.formFor(client);
+        boolean needsRecord = DatabaseDates.assignedBy(traits) != null || writes && client == Request.Dates.BOUND;
+        if (needsRecord && !finalized && dates.recorded() != Form.UTC) {
+            throw DatabaseDates.notFinalized();
+        }
+        DatabaseDates.admit(client, form, writes);
+        // A script that turns foreign keys off is usually a dump, which brings the dates of another database.
+        boolean isDump = client == Request.Dates.NONE && foreignKeysOff;
+        if (writes && finalized && !isDump && dates.recorded() == Form.NONE) {
+            atFirstWrite = form;
+        }
+        return form;
+    }
+
+    /** Returns the form to record before the commit, or {@link Form#NONE} if there is nothing to record. */
+    Form pending() throws SQLException {
+        return atFirstWrite == null || dates.recorded() != Form.NONE ? Form.NONE : atFirstWrite;
+    }
+}
