@@ -192,6 +192,11 @@ class EarlierReleasesIT {
         for (AgentNode node : nodes) {
             node.kill();
         }
+        startThisBuild(nodes);
+    }
+
+    /** Starts all nodes at once, because each start waits for a quorum. */
+    static void startThisBuild(List<AgentNode> nodes) throws Exception {
         List<RunningCommand> starts = new ArrayList<>();
         for (AgentNode node : nodes) {
             starts.add(node.begin("start"));

@@ -45,8 +45,6 @@ class FormerReleaseTest {
     void upgradesClusterOfPreviousReleaseUnderLoad() throws Exception {
         FormerBuild former = FormerBuild.previous();
         try (AgentCluster cluster = AgentCluster.create()) {
-            // Otherwise the first command of release 0.5 starts a training run, which uploads to the backup's target.
-            CommandResult.run(former.launcher(), cluster.folder(), "warm-up").expect(AgentNode.OK, "warm-up");
             AgentNode n1 = cluster.node(1);
             Path backup = Files.createDirectory(cluster.folder().resolve("continuous"));
             for (AgentNode node : cluster.nodes(1, 2, 3, 4, 5)) {

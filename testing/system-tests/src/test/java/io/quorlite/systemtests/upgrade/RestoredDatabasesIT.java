@@ -6,6 +6,7 @@ import io.quorlite.faults.Waiting;
 import io.quorlite.internal.sql.pages.DatabaseHeader;
 import io.quorlite.internal.sql.storage.SqlSalvage;
 import io.quorlite.internal.storage.sqlite.DatabaseFiles;
+import io.quorlite.members.Release;
 import io.quorlite.systemtests.fixture.AgentCluster;
 import io.quorlite.systemtests.fixture.AgentNode;
 import io.quorlite.systemtests.fixture.Diagnostics;
@@ -20,7 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** SQL databases that are restored during the upgrade from release 0.5, by a node of either release. */
+/** SQL databases that release 0.5 restored without checksums, after a full stop and a start with this build. */
 @RealTime
 @SafetyVerdict
 class RestoredDatabasesIT {
@@ -29,7 +30,7 @@ class RestoredDatabasesIT {
 
     @Test
     void replicasStayIdenticalAndNoCorruptOneWins() throws Exception {
-        FormerBuild former = FormerBuild.previous();
+        FormerBuild former = FormerBuild.of(new Release(0, 5));
         try (AgentCluster cluster = AgentCluster.create()) {
             List<AgentNode> nodes = cluster.nodes(1, 2, 3);
             former.form(nodes);
@@ -39,28 +40,17 @@ class RestoredDatabasesIT {
                 AgentNode third = cluster.node(3);
                 String backup = cluster.folder().resolve("backup").toString();
                 for (String name : DATABASES) {
-                    second.ok("sql", "--create", name, "-c", "CREATE TABLE t AS SELECT '" + name + "' || '=1000' AS v");
+                    former.ok(first, "sql", "--create", name, "-c", "CREATE TABLE t AS SELECT '" + name + "' || '=1000' AS v");
                 }
-                second.ok("backup", "create", "-f", backup);
-                first.ok("restart");
-                first.ok("status", "--wait=ha");
-
-                first.ok("restore", backup, "--yes");
+                former.ok(first, "backup", "create", "-f", backup);
+                former.ok(first, "restore", backup, "--yes");
                 assertRows(nodes);
-                assertIdenticalWithChecksums(nodes);
-                second.ok("move-leader", second.name());
-                second.ok("sql", "intact", "-c", WRITE);
-                first.ok("sql", "intact", "-c", "SELECT * FROM other");
-                assertThat(Files.readString(first.directory().resolve("node.log")))
-                        .doesNotContain("needs a snapshot");
-
-                second.ok("restore", backup, "--yes"); // release 0.5 adds no checksums
-                assertRows(nodes);
-                first.ok("move-leader", first.name());
-                assertThat(first.run("sql", "intact", "-c", WRITE).all()).contains("start or upgrade");
-                first.ok("status", "--wait=ha");
-                corruptAndUpgrade(second, "tied", "5000");
-                corruptAndUpgrade(third, "tied|outvoted", "9000");
+                for (AgentNode node : nodes) {
+                    node.ok("stop", "--yes");
+                }
+                corrupt(second, "tied", "5000");
+                corrupt(third, "tied|outvoted", "9000");
+                EarlierReleasesIT.startThisBuild(nodes);
                 Waiting.until(
                         "the repair",
                         Duration.ofMinutes(1),
@@ -89,14 +79,12 @@ class RestoredDatabasesIT {
         }
     }
 
-    private static void corruptAndUpgrade(AgentNode node, String databases, String value) throws Exception {
-        node.ok("stop", "--yes");
+    private static void corrupt(AgentNode node, String databases, String value) throws IOException {
         for (Path file : files(node)) {
             String content = Files.readString(file, StandardCharsets.ISO_8859_1);
             Files.writeString(
                     file, content.replaceAll("(" + databases + ")=1000", "$1=" + value), StandardCharsets.ISO_8859_1);
         }
-        node.ok("start");
     }
 
     private static void assertRows(List<AgentNode> nodes) throws Exception {

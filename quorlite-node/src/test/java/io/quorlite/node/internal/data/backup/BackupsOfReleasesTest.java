@@ -57,7 +57,7 @@ import org.junit.jupiter.params.provider.FieldSource;
  */
 @Timeout(120)
 class BackupsOfReleasesTest {
-    static final List<String> RELEASES = List.of("0.3", "0.4", "0.5");
+    static final List<String> RELEASES = List.of("0.3", "0.4", "0.5", "0.6");
 
     private static final PrefixQuota FIRST_QUOTA = new PrefixQuota(Bytes.utf8("/a/"), 0, 1, 0);
     private static final String ITEMS =
@@ -142,7 +142,7 @@ class BackupsOfReleasesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0.4, 157602499176", "0.5, 158306578301"})
+    @CsvSource({"0.4, 157602499176", "0.5, 158306578301", "0.6, 159688087441"})
     @Full
     void restoresSecondTimelineWithItsRaisedRevisionAndQuotas(String release, long firstPut) throws Exception {
         long raised = 1_000_000_000_000L;
@@ -170,9 +170,10 @@ class BackupsOfReleasesTest {
         }
     }
 
-    @Test
-    void carriesPolicyAndSettings() throws Exception {
-        unzipFixtures("0.5");
+    @ParameterizedTest
+    @CsvSource({"0.5, 7f0646edba19", "0.6, fa30b806b56e"})
+    void carriesPolicyAndSettings(String release, String token) throws Exception {
+        unzipFixtures(release);
 
         assertThat(Inventory.ofBackup(temp.resolve("plain.db")).carriedTo("n1"))
                 .containsEntry(SettingKey.COMPACTION_RETENTION, "8h")
@@ -182,7 +183,7 @@ class BackupsOfReleasesTest {
             assertThat(store.membership().leaderDomain()).isEqualTo("east");
             assertThat(Inventory.of(store.system().list("")).items())
                     .map(Inventory.Item::describe)
-                    .contains("the quota of /a/", "the SQL token 7f0646edba19", "the backup schedule");
+                    .contains("the quota of /a/", "the SQL token " + token, "the backup schedule");
         }
     }
 

@@ -23,32 +23,34 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.time.Duration;
 import java.time.Instant;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A killed embedded node of release 0.5 starts with its data and its CA. {@code README.md} next to
- * {@code embedded-0.5.zip} describes the fixture.
+ * A killed embedded node of release 0.5 or later starts with its data and its CA. {@code README.md} next to
+ * {@code embedded-0.5.zip} describes the fixtures.
  */
 @Full
 @RealTime
 @SafetyVerdict
 @Timeout(120)
-class NodeOfRelease05Test {
+class NodesOfReleasesTest {
     private static final Duration WAIT = Duration.ofSeconds(60);
 
     @TempDir
     Path folder;
 
-    @Test
-    void startsAdmitsANodeAndFinalizesUpgrade() throws Exception {
-        Directories.unzip(getClass(), "embedded-0.5.zip", folder.resolve("n1"));
+    @ParameterizedTest
+    @ValueSource(strings = {"0.5", "0.6"})
+    void startsAdmitsANodeAndFinalizesUpgrade(String release) throws Exception {
+        Directories.unzip(getClass(), "embedded-" + release + ".zip", folder.resolve("n1"));
         String ca = Files.readString(folder.resolve("n1/pki/ca.crt"));
 
         try (QuorliteNode first = node("n1").start()) {
             assertData(first);
-            assertThat(first.store().version().current()).isEqualTo(new Release(0, 5));
+            assertThat(first.store().version().current()).hasToString(release);
             Polling.await(
                     "the renewal of the fixture's certificate, if it has expired",
                     () -> Pem.certificates(Files.readString(folder.resolve("n1/pki/node.crt")))
