@@ -80,7 +80,7 @@
     <test.forks.full>1</test.forks.full>
     <test.forks>${test.forks.quick}</test.forks>
     <!-- the test classes that only read the sources or the compiled classes; they run with -Dchecks, or if -Dtest names them -->
-    <test.static>ArchitectureTest,NamesInDocsTest,OneVersionTest</test.static>
+    <test.static>ApiChangesTest,ArchitectureTest,NamesInDocsTest,OneVersionTest</test.static>
   </properties>
 
   <dependencyManagement>
@@ -397,7 +397,7 @@
       </properties>
     </profile>
 
-    <!-- A module with an API baseline must stay binary and source compatible with the previous release: docs/development/releasing.md -->
+    <!-- Reports the changes to a module's API since the previous release, for ApiChangesTest: docs/development/releasing.md -->
     <profile>
       <id>api-compatibility</id>
       <activation>
@@ -413,14 +413,11 @@
               <newVersion><file><path>${project.build.directory}/${project.build.finalName}.jar</path></file></newVersion>
               <parameter>
                 <accessModifier>protected</accessModifier>
-                <onlyBinaryIncompatible>true</onlyBinaryIncompatible>
-                <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
-                <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
+                <onlyModified>true</onlyModified>
                 <!-- A baseline lacks the release's internal classes, which private methods still name. -->
                 <ignoreMissingClassesByRegularExpressions><pattern>io\.quorlite\..*</pattern></ignoreMissingClassesByRegularExpressions>
                 <skipHtmlReport>true</skipHtmlReport>
                 <skipMarkdownReport>true</skipMarkdownReport>
-                <skipXmlReport>true</skipXmlReport>
               </parameter>
             </configuration>
             <executions><execution><phase>verify</phase><goals><goal>cmp</goal></goals></execution></executions>

@@ -1,7 +1,4 @@
-/**
- * An application written against release 0.3. It requires one of Quorlite's modules, and reads the others and gRPC implicitly. Never change
- * it to make it compile or pass: users' applications do not change either.
- */
+/** An application that requires one of Quorlite's modules, and reads the others and gRPC implicitly. */
 module example {
     requires io.quorlite.datastore;
     requires java.sql;

@@ -23,13 +23,11 @@ class ArchitectureTest {
     private static final int FILES_PER_PACKAGE_MAX = 40;
     private static final Pattern PUBLIC_TYPE = Pattern.compile("(?m)^public ");
 
-    /**
-     * The API types that are in no baseline of the previous release. A type that is added here can never be removed.
-     */
+    /** The API types that are in no baseline of the previous release. */
     private static final Set<String> OTHER_API_TYPES = Set.of();
 
     @Test
-    void publicTypesOutsideInternalPackagesAreExactlyTheApi() throws IOException {
+    void publicTypesOutsideInternalPackagesAreDeclaredAsApi() throws IOException {
         Set<String> api = new HashSet<>(OTHER_API_TYPES);
         List<String> exposed = new ArrayList<>();
         for (String library : ApiBaseline.LIBRARIES) {
@@ -41,7 +39,7 @@ class ArchitectureTest {
                 }
             }
         }
-        assertThat(exposed).containsExactlyInAnyOrderElementsOf(api);
+        assertThat(exposed).containsAll(OTHER_API_TYPES).isSubsetOf(api);
     }
 
     /**

@@ -52,7 +52,7 @@ class ModulePathTest {
     @Test
     @Full
     @RealTime
-    void applicationOfRelease03RunsOnTheModulePath(@TempDir Path temp) throws Exception {
+    void applicationRunsOnTheModulePathWithTheManualsOptions(@TempDir Path temp) throws Exception {
         String modules = String.join(
                 File.pathSeparator,
                 Files.readString(ROOT.resolve("etcd-grpc-shim/target/runtime-dependencies.txt")),

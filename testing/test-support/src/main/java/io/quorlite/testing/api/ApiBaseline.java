@@ -37,27 +37,33 @@ public final class ApiBaseline {
     private ApiBaseline() {}
 
     /**
-     * Writes each library module's {@code api-baseline.jar}, against which japicmp checks API compatibility.
+     * Writes each library module's {@code api-baseline.jar}, against which japicmp checks API compatibility, and the
+     * list of {@link ShownNames}.
      *
-     * @param jars the release's JARs; those that are not a library of Quorlite are ignored
+     * @param arguments a directory with the release's {@code README.md} and {@code docs}, and then the release's JARs;
+     *     those that are not a library of Quorlite are ignored
      */
-    public static void main(String[] jars) throws IOException, ClassNotFoundException {
+    public static void main(String[] arguments) throws IOException, ClassNotFoundException {
+        List<Class<?>> api = new ArrayList<>();
         for (String library : LIBRARIES) {
-            Path jar = List.of(jars).stream()
+            Path jar = List.of(arguments).stream()
+.skip(1)
                     .map(Path::of)
                     .filter(file -> String.valueOf(file.getFileName()).startsWith(library + "-"))
                     .findFirst()
                     .orElseThrow(() -> new IllegalArgumentException(
                             "no argument is the JAR of " + library + "; pass all JARs of the release"));
-            write(jar, Path.of(library, "src", "test", "api-baseline.jar"));
+            api.addAll(write(jar, Path.of(library, "src", "test", "api-baseline.jar")));
         }
+        Files.write(ShownNames.FILE, ShownNames.find(Path.of(arguments[0]), api));
     }
 
-    private static void write(Path jar, Path baseline) throws IOException, ClassNotFoundException {
+    private static List<Class<?>> write(Path jar, Path baseline) throws IOException, ClassNotFoundException {
         try (ZipFile release = new ZipFile(jar.toFile());
                 ZipOutputStream out = new ZipOutputStream(Files.newOutputStream(baseline))) {
-            List<String> files = apiClassFiles(release);
-            for (String file : files) {
+            List<Class<?>> types = apiTypes(release);
+            for (Class<?> type : types) {
+                String file = type.getName().replace('.', '/') + ".class";
                 ZipEntry entry = new ZipEntry(file);
                 entry.setTimeLocal(LocalDateTime.of(2000, 1, 1, 0, 0)); // makes the baseline reproducible
                 out.putNextEntry(entry);
@@ -65,21 +71,23 @@ public final class ApiBaseline {
                     bytes.transferTo(out);
                 }
             }
-            System.out.println(baseline + ": " + files.size() + " classes");
+            System.out.println(baseline + ": " + types.size() + " classes");
+            return types;
         }
     }
 
-    private static List<String> apiClassFiles(ZipFile release) throws ClassNotFoundException {
-        List<String> files = new ArrayList<>();
+    private static List<Class<?>> apiTypes(ZipFile release) throws ClassNotFoundException {
+        List<Class<?>> types = new ArrayList<>();
         for (String file : release.stream().map(ZipEntry::getName).sorted().toList()) {
             if (API_CLASS.matcher(file).matches()) {
                 String name = file.substring(0, file.lastIndexOf('.')).replace('/', '.');
-                if (isVisible(Class.forName(name, false, ApiBaseline.class.getClassLoader()))) {
-                    files.add(file);
+                Class<?> type = Class.forName(name, false, ApiBaseline.class.getClassLoader());
+                if (isVisible(type)) {
+                    types.add(type);
                 }
             }
         }
-        return files;
+        return types;
     }
 
     private static boolean isVisible(Class<?> type) {
