@@ -40,7 +40,13 @@ class RestoredDatabasesIT {
                 AgentNode third = cluster.node(3);
                 String backup = cluster.folder().resolve("backup").toString();
                 for (String name : DATABASES) {
-                    former.ok(first, "sql", "--create", name, "-c", "CREATE TABLE t AS SELECT '" + name + "' || '=1000' AS v");
+                    former.ok(
+                            first,
+                            "sql",
+                            "--create",
+                            name,
+                            "-c",
+                            "CREATE TABLE t AS SELECT '" + name + "' || '=1000' AS v");
                 }
                 former.ok(first, "backup", "create", "-f", backup);
                 former.ok(first, "restore", backup, "--yes");

@@ -47,7 +47,7 @@ public final class ApiBaseline {
         List<Class<?>> api = new ArrayList<>();
         for (String library : LIBRARIES) {
             Path jar = List.of(arguments).stream()
-.skip(1)
+                    .skip(1)
                     .map(Path::of)
                     .filter(file -> String.valueOf(file.getFileName()).startsWith(library + "-"))
                     .findFirst()

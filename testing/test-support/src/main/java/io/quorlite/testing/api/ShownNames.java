@@ -16,8 +16,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The names of a release's Java API that its manual shows as code: {@code Type}, {@code Type.member} and
- * {@code new Type}. Overloads share a name.
+ * The names of a release's Java API that its manual shows as code: {@code Type}, {@code Type.member} and {@code new
+ * Type}. Overloads share a name.
  *
  * <p>An example such as {@code store.databases().names()} uses a type without naming it. A member therefore counts if
  * the manual has its name, and its type is either named or in the signature of another member that counts.
@@ -76,7 +76,8 @@ public final class ShownNames {
                 String name = release.relativize(file).toString();
                 if (name.endsWith(".java")) {
                     code.append(Files.readString(file));
-                } else if (name.endsWith(".md") && !name.matches("docs/(adr/|development/|reference/api-stability).*")) {
+                } else if (name.endsWith(".md")
+                        && !name.matches("docs/(adr/|development/|reference/api-stability).*")) {
                     CODE.matcher(Files.readString(file)).results().forEach(found -> code.append(found.group()));
                 }
             }
@@ -88,7 +89,8 @@ public final class ShownNames {
     private static boolean isMethod(String code, String name) {
         return !OF_EVERY_OBJECT.contains(name)
                 && has(code, name)
-                && Stream.of(name + "(", "." + name, "::" + name, "`" + name + "`").anyMatch(code::contains);
+                && Stream.of(name + "(", "." + name, "::" + name, "`" + name + "`")
+                        .anyMatch(code::contains);
     }
 
     private static boolean has(String text, String words) {
