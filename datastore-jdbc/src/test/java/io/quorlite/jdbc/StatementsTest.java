@@ -28,6 +28,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @RealTime
 @SafetyVerdict
@@ -193,6 +195,33 @@ class StatementsTest {
             insert.addBatch();
             assertThat(insert.executeBatch()).containsExactly(1);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"BEGIN; #; COMMIT", "#; PRAGMA foreign_keys = ON", "#; BEGIN; ROLLBACK"})
+    void batchThatCommitsInPartsReportsNoStatementAsFailed(String firstPart) throws SQLException {
+        for (String entry : (firstPart + "; #").split(";", -1)) {
+            statement.addBatch(entry.replace("#", "INSERT INTO t(a) VALUES (1)"));
+        }
+
+        assertThatThrownBy(statement::executeBatch)
+                .isInstanceOf(SQLIntegrityConstraintViolationException.class)
+                .hasMessageContaining("UNIQUE constraint failed: t.a; earlier statements of the batch may have taken");
+        assertThat(column(statement.executeQuery("SELECT a FROM t"))).containsExactly(1);
+    }
+
+    @Test
+    void unfinishedBatchEntryDoesNotSwallowTheNext() throws SQLException {
+        statement.addBatch("INSERT INTO t(a) VALUES (1) /* open comment");
+        statement.addBatch("INSERT INTO t(a) VALUES (2)");
+        assertThat(statement.executeBatch()).containsExactly(1, 1);
+
+        statement.addBatch("INSERT INTO t(b) VALUES ('open");
+        statement.addBatch("quote')");
+        assertThat(catchThrowableOfType(BatchUpdateException.class, statement::executeBatch)
+                        .getUpdateCounts())
+                .containsExactly(Statement.EXECUTE_FAILED, Statement.EXECUTE_FAILED);
+        assertThat(column(statement.executeQuery("SELECT a FROM t"))).containsExactly(1, 2);
     }
 
     @Test

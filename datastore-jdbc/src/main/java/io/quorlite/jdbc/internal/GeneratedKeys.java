@@ -1,22 +1,52 @@
 package io.quorlite.jdbc.internal;
 
+import io.quorlite.jdbc.internal.value.SqlExceptions;
+import io.quorlite.jdbc.session.Column;
+import io.quorlite.jdbc.session.Condition;
 import io.quorlite.jdbc.session.internal.SqlText;
+import io.quorlite.jdbc.session.internal.SqlTokens;
+import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The columns that {@code getGeneratedKeys()} should return. Named columns are fetched with {@code RETURNING}, which
- * works for any default value and for every row. Without names, the key is SQLite's rowid.
+ * The columns that {@code getGeneratedKeys()} should return. Selected columns are fetched with {@code RETURNING}, which
+ * works for any default value and for every row. If the application selects none, the key is SQLite's rowid.
  *
+ * @param columns the names of the selected columns, without quotes
+ * @param indexes the 1-based positions of the selected columns in their table, which {@link #named} turns into names
  * @param wanted whether the application requested generated keys
  */
-record GeneratedKeys(List<String> columns, boolean wanted) {
-    static final GeneratedKeys NONE = new GeneratedKeys(List.of(), false);
-    static final GeneratedKeys ROWIDS = new GeneratedKeys(List.of(), true);
+record GeneratedKeys(List<String> columns, List<Integer> indexes, boolean wanted) {
+    static final GeneratedKeys NONE = new GeneratedKeys(List.of(), List.of(), false);
+    static final GeneratedKeys ROWIDS = new GeneratedKeys(List.of(), List.of(), true);
 
-    static GeneratedKeys of(String[] columns) {
-        return new GeneratedKeys(List.of(columns), true);
+    /** The label of the key if the application has selected no column. */
+    static final String ROWID_LABEL = "last_insert_rowid()";
+
+    /**
+     * The rowid of a row, or NULL in a table without rowids, where SQLite reads the unknown name in double quotes as a
+     * string.
+     */
+    private static final String ROWID_IF_ANY = "nullif(\"_rowid_\", '_rowid_') AS " + quoted(ROWID_LABEL);
+
+    /** Selects columns by name. A name may be quoted, as Hibernate passes it for a quoted identifier. */
+    static GeneratedKeys of(String @Nullable [] columns) {
+        return columns == null
+                ? NONE
+                : new GeneratedKeys(
+                        Arrays.stream(columns).map(GeneratedKeys::unquoted).toList(), List.of(), true);
+    }
+
+    /** Selects columns by their 1-based positions in the table. */
+    static GeneratedKeys of(int @Nullable [] indexes) {
+        return indexes == null
+                ? NONE
+                : new GeneratedKeys(List.of(), Arrays.stream(indexes).boxed().toList(), true);
     }
 
     /**
@@ -28,33 +58,112 @@ record GeneratedKeys(List<String> columns, boolean wanted) {
         return flag == Statement.RETURN_GENERATED_KEYS ? ROWIDS : NONE;
     }
 
-    /** Returns whether {@link #withReturning} appends a {@code RETURNING} clause to {@code sql}. */
-    boolean addsReturning(String sql) {
-        if (columns.isEmpty()) {
-            return false;
-        }
-        List<SqlText> statements = SqlText.split(sql);
-        return statements.size() == 1
-                && statements.get(0).changesRows()
-                && !statements.get(0).returning();
+    private static String unquoted(String name) {
+        return SqlTokens.first(name, 2).equals(List.of(name)) ? SqlTokens.unquoted(name) : name;
     }
 
     /**
-     * Appends a {@code RETURNING} clause for the requested key columns to {@code sql}. The clause is added only to a
-     * single statement that changes rows and has no {@code RETURNING} clause yet. Returns any other SQL string
-     * unchanged, as it does if the application named no key columns.
+     * Returns this selection with names instead of indexes, which it looks up in the table that {@code texts} change.
      */
-    String withReturning(String sql) {
-        return addsReturning(sql)
-                ? SqlText.split(sql).get(0).sql()
-                        + columns.stream()
-                                .map(GeneratedKeys::quoted)
-                                .collect(Collectors.joining(", ", " RETURNING ", ""))
-                : sql;
+    GeneratedKeys named(List<SqlText> texts, TransactionState database) throws SQLException {
+        if (indexes.isEmpty()) {
+            return this;
+        }
+        List<List<String>> tables = texts.stream()
+                .filter(text -> hasKeys(text, texts))
+                .map(GeneratedKeys::table)
+                .distinct()
+                .toList();
+        if (tables.isEmpty()) {
+            return ROWIDS;
+        }
+        if (tables.size() > 1) {
+            throw SqlExceptions.unsupported("cannot select generated keys by index, because the SQL string inserts"
+                    + " into several tables; execute its statements one at a time");
+        }
+        String table = tables.get(0).stream().map(GeneratedKeys::quoted).collect(Collectors.joining("."));
+        List<Column> all = database.describe("SELECT * FROM " + table).columns();
+        List<String> names = new ArrayList<>();
+        for (int index : indexes) {
+            if (index < 1 || index > all.size()) {
+                throw SqlExceptions.of(
+                        Condition.SYNTAX,
+                        "generated key index " + index + " is out of range: it must be between 1 and " + all.size()
+                                + ", the number of columns of " + table);
+            }
+            names.add(all.get(index - 1).label());
+        }
+        return new GeneratedKeys(names, List.of(), true);
     }
 
-    /** Quotes an SQL identifier. */
+    /**
+     * Returns whether {@code text} supplies the selected columns: it inserts, or is the only statement and writes rows.
+     */
+    static boolean hasKeys(SqlText text, List<SqlText> all) {
+        return all.size() == 1 ? text.changesRows() : text.inserts();
+    }
+
+    /**
+     * Returns whether {@link #withReturning} appends a {@code RETURNING} clause to {@code text}. An upsert needs the
+     * clause even for its rowid, because an update leaves {@code last_insert_rowid()} at an earlier statement's row.
+     */
+    boolean addsReturning(SqlText text, List<SqlText> all) {
+        return wanted && !text.returning() && (columns.isEmpty() ? isUpsert(text) : hasKeys(text, all));
+    }
+
+    private static boolean isUpsert(SqlText text) {
+        boolean afterDo = false;
+        for (SqlTokens tokens = new SqlTokens(text.sql()); text.inserts() && tokens.next(); ) {
+            if (afterDo && tokens.word().equals("UPDATE")) {
+                return true;
+            }
+            afterDo = tokens.end() - tokens.start() == 2 && tokens.word().equals("DO");
+        }
+        return false;
+    }
+
+    /**
+     * Returns {@code sql} with a {@code RETURNING} clause on each statement that needs one for its keys.
+     *
+     * @param texts the statements of {@code sql}
+     */
+    String withReturning(String sql, List<SqlText> texts) {
+        if (!wanted || texts.stream().noneMatch(text -> addsReturning(text, texts))) {
+            return sql;
+        }
+        String keys = columns.isEmpty()
+                ? ROWID_IF_ANY
+                : columns.stream()
+                        .map(name -> quoted(name) + " AS " + quoted(name))
+                        .collect(Collectors.joining(", "));
+        return texts.stream()
+                .map(text -> addsReturning(text, texts) ? text.sql() + " RETURNING " + keys : text.sql())
+                .collect(Collectors.joining("\n;\n"));
+    }
+
+    /** Returns the name of the table whose rows {@code text} changes, preceded by its schema if it has one. */
+    static List<String> table(SqlText text) {
+        SqlTokens tokens = new SqlTokens(text.sql());
+        int depth = 0;
+        while (tokens.next() && !(depth == 0 && tokens.word().equals(text.verb()))) {
+            depth += tokens.is('(') ? 1 : tokens.is(')') ? -1 : 0;
+        }
+        List<String> name = new ArrayList<>();
+        while (tokens.next()) {
+            if (tokens.word().equals("OR")) {
+                tokens.next(); // the conflict resolution
+            } else if (!tokens.word().equals("INTO") && !tokens.word().equals("FROM")) {
+                name.add(tokens.name());
+                if (!tokens.next() || !tokens.is('.')) {
+                    break;
+                }
+            }
+        }
+        return name;
+    }
+
+    /** Quotes an SQL identifier with backticks. In double quotes, SQLite would read an unknown name as a string. */
     static String quoted(String name) {
-        return '"' + name.replace("\"", "\"\"") + '"';
+        return '`' + name.replace("`", "``") + '`';
     }
 }

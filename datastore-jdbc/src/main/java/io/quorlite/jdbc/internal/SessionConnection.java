@@ -94,7 +94,7 @@ public final class SessionConnection implements Connection {
 
     @Override
     public PreparedStatement prepareStatement(String sql, int[] columns) throws SQLException {
-        return prepare(sql, GeneratedKeys.ROWIDS);
+        return prepare(sql, GeneratedKeys.of(columns));
     }
 
     @Override

@@ -5,9 +5,10 @@ import io.quorlite.jdbc.internal.value.SqlExceptions;
 import io.quorlite.jdbc.session.Column;
 import io.quorlite.jdbc.session.Condition;
 import io.quorlite.jdbc.session.Page;
-import io.quorlite.jdbc.session.Results;
 import io.quorlite.jdbc.session.Results.Result;
 import io.quorlite.jdbc.session.Results.Rows;
+import io.quorlite.jdbc.session.SessionException;
+import io.quorlite.jdbc.session.internal.DriverPragma;
 import io.quorlite.jdbc.session.internal.SqlText;
 import java.sql.BatchUpdateException;
 import java.sql.Connection;
@@ -18,6 +19,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,16 +29,16 @@ import org.jspecify.annotations.Nullable;
  */
 class SessionStatement extends StatementOptions {
     private static final List<@Nullable Object[]> NO_PARAMETERS = List.<@Nullable Object[]>of(new Object[0]);
-    private static final String LAST_ROWID = "SELECT last_insert_rowid()";
-    private static final Column ROWID = new Column("last_insert_rowid()", "INTEGER", null, true, true);
+
+    /** The statements that end or begin a transaction, so that a batch with one of them is not atomic. */
+    private static final Set<String> TRANSACTION_CONTROL = Set.of("BEGIN", "COMMIT", "END", "ROLLBACK", "RELEASE");
 
     final TransactionState transactionState;
     private final SessionConnection connection;
     private List<Result> results = List.of();
     private int at; // index of the current result
     private @Nullable PagedResultSet currentResultSet;
-    private @Nullable List<Rows> keys; // generated keys from RETURNING; null if the keys are rowids
-    private String lastSql = "";
+    private @Nullable ReturnedKeys keys; // null unless the last execution succeeded
     private List<String> batch = new ArrayList<>();
 
     SessionStatement(SessionConnection connection, TransactionState transactionState) {
@@ -47,17 +50,12 @@ class SessionStatement extends StatementOptions {
     final void run(String sql, List<@Nullable Object[]> parameters, GeneratedKeys wanted) throws SQLException {
         requireOpen();
         discardResults();
-        int pageRows = firstPage(parameters.size() > 1 || SqlText.split(sql).size() > 1);
-        List<Result> all = execute(wanted.withReturning(sql), parameters, pageRows, wanted.wanted());
-        lastSql = sql;
-        if (wanted.addsReturning(sql)) {
-            keys = all.stream().map(Result::rows).filter(Objects::nonNull).toList();
-            results = all.stream()
-                    .map(result -> new Result(null, result.changes(), result.insertedRowid()))
-                    .toList();
-        } else {
-            results = all;
-        }
+        List<SqlText> texts = SqlText.split(sql);
+        GeneratedKeys named = wanted.named(texts, transactionState);
+        int pageRows = firstPage(parameters.size() > 1 || texts.size() > 1);
+        keys = new ReturnedKeys(
+                named, texts, execute(named.withReturning(sql, texts), parameters, pageRows, named.wanted()));
+        results = keys.results();
     }
 
     private List<Result> execute(String sql, List<@Nullable Object[]> parameters, int pageRows, boolean rowids)
@@ -68,22 +66,12 @@ class SessionStatement extends StatementOptions {
                 .all();
     }
 
-    /**
-     * Returns the rowids that the last execution inserted, for {@code getGeneratedKeys()}. If the execution did not
-     * request generated keys, queries {@code last_insert_rowid()}, which gives only the last rowid.
-     */
-    private List<Rows> rowids() throws SQLException {
-        List<@Nullable Object[]> rows = new ArrayList<>();
-        for (Result result : results) {
-            if (result.insertedRowid() != null) {
-                rows.add(new Object[] {result.insertedRowid()});
-            }
-        }
-        if (rows.isEmpty() && new Results(results).haveInserted(lastSql)) {
-            Result last = execute(LAST_ROWID, NO_PARAMETERS, 1, false).get(0);
-            rows.addAll(Objects.requireNonNull(last.rows()).first().rows());
-        }
-        return List.of(new Rows(List.of(ROWID), new Page(rows, Page.END)));
+    private List<@Nullable Object[]> firstRow(String query, @Nullable Object... parameters) throws SQLException {
+        Result result = execute(query, List.<@Nullable Object[]>of(parameters), 1, false)
+                .get(0);
+        Page page = Objects.requireNonNull(result.rows()).first();
+        transactionState.discard(page.cursor());
+        return page.rows();
     }
 
     /** Discards the unread results of the previous execution. */
@@ -102,7 +90,7 @@ class SessionStatement extends StatementOptions {
         }
         results = List.of();
         if (keys != null) {
-            keys.forEach(rows -> transactionState.discard(rows.first().cursor()));
+            keys.untaken().forEach(rows -> transactionState.discard(rows.first().cursor()));
             keys = null;
         }
         at = 0;
@@ -196,15 +184,15 @@ class SessionStatement extends StatementOptions {
     }
 
     /**
-     * Returns the generated keys of the last execution: the columns that were requested by name, or otherwise the rowid
-     * of the last row that each statement inserted.
+     * Returns the generated keys of the last execution: the columns that were requested by name or index, or otherwise
+     * the rowid of the last row that each statement inserted.
      */
     @Override
     public ResultSet getGeneratedKeys() throws SQLException {
         requireOpen();
-        List<Rows> rows = keys == null ? rowids() : keys;
-        keys = null;
-        List<Column> columns = rows.isEmpty() ? List.of(ROWID) : rows.get(0).columns();
+        List<Rows> rows = keys == null ? List.of() : keys.take(this::firstRow);
+        List<Column> columns =
+                rows.isEmpty() ? List.of(ReturnedKeys.ROWID) : rows.get(0).columns();
         return new PagedResultSet(
                 null,
                 columns,
@@ -229,7 +217,7 @@ class SessionStatement extends StatementOptions {
 
     @Override
     public final boolean execute(String sql, int[] columns) throws SQLException {
-        return execute(sql, GeneratedKeys.ROWIDS);
+        return execute(sql, GeneratedKeys.of(columns));
     }
 
     @Override
@@ -284,7 +272,7 @@ class SessionStatement extends StatementOptions {
         batch = new ArrayList<>();
     }
 
-    /** Sends the whole batch as one request, which takes effect atomically. */
+    /** Sends the whole batch as one request. */
     @Override
     public long[] executeLargeBatch() throws SQLException {
         List<String> texts = batch;
@@ -292,11 +280,22 @@ class SessionStatement extends StatementOptions {
         if (texts.isEmpty()) {
             return new long[0];
         }
-        runBatch(String.join("\n;\n", texts), NO_PARAMETERS, GeneratedKeys.NONE, texts.size());
+        List<List<SqlText>> entries = texts.stream().map(SqlText::split).toList();
+        List<SqlText> statements = entries.stream().flatMap(List::stream).toList();
+        String sql = statements.stream().map(SqlText::sql).collect(Collectors.joining("\n;\n"));
+        if (!SqlText.split(sql).equals(statements)) {
+            throw nothingExecuted(
+                    SqlExceptions.of(
+                            Condition.SYNTAX,
+                            "the batch was not executed, because an entry ends inside a quoted string or a trigger;"
+                                    + " complete that entry"),
+                    texts.size());
+        }
+        runBatch(sql, NO_PARAMETERS, GeneratedKeys.NONE, texts.size());
         long[] changes = new long[texts.size()];
         int result = 0;
         for (int i = 0; i < changes.length; i++) {
-            for (SqlText ignored : SqlText.split(texts.get(i))) {
+            for (SqlText ignored : entries.get(i)) {
                 changes[i] += results.get(result++).changes();
             }
         }
@@ -318,19 +317,47 @@ class SessionStatement extends StatementOptions {
         } catch (SQLNonTransientConnectionException e) {
             throw e; // the outcome may be unknown, so it must not be reported as EXECUTE_FAILED
         } catch (SQLException e) {
-            int[] none = new int[size];
-            Arrays.fill(none, EXECUTE_FAILED);
-            BatchUpdateException failure =
-                    new BatchUpdateException(e.getMessage(), e.getSQLState(), e.getErrorCode(), none, e);
-            failure.setNextException(e);
-            throw failure;
+            throw isAtomic(SqlText.split(sql)) ? nothingExecuted(e, size) : partlyExecuted(e);
         }
         long[] changes = new long[parameters.size()];
+        if (results.size() != changes.length * SqlText.split(sql).size()) {
+            Arrays.fill(changes, SUCCESS_NO_INFO); // the driver ran its pragmas once, and not for each parameter set
+            return changes;
+        }
         for (int i = 0; i < results.size(); i++) {
             changes[(int) ((long) i * changes.length / results.size())] +=
                     results.get(i).changes();
         }
         return changes;
+    }
+
+    private static boolean isAtomic(List<SqlText> texts) {
+        return texts.size() <= 1
+                || !DriverPragma.isIn(texts)
+                        && texts.stream().noneMatch(text -> TRANSACTION_CONTROL.contains(text.verb()));
+    }
+
+    private static BatchUpdateException nothingExecuted(SQLException cause, int size) {
+        int[] none = new int[size];
+        Arrays.fill(none, EXECUTE_FAILED);
+        BatchUpdateException failure =
+                new BatchUpdateException(cause.getMessage(), cause.getSQLState(), cause.getErrorCode(), none, cause);
+        failure.setNextException(cause);
+        return failure;
+    }
+
+    /**
+     * Returns the error of a batch that is not atomic. It is no {@link BatchUpdateException}, because the database does
+     * not report which statement failed, and any update counts would claim to know.
+     */
+    private static SQLException partlyExecuted(SQLException cause) {
+        SQLException failure = SqlExceptions.of(new SessionException(
+                Objects.requireNonNullElse(cause.getSQLState(), Condition.OTHER.sqlState()),
+                cause.getErrorCode(),
+                cause.getMessage() + "; earlier statements of the batch may have taken effect, because it contains"
+                        + " transaction control, PRAGMA foreign_keys or PRAGMA query_only"));
+        failure.setNextException(cause);
+        return failure;
     }
 
     @Override
