@@ -62,6 +62,11 @@ final class Catalog {
                 schema);
     }
 
+    /** Returns the declared types of the columns that {@link #columns} returns without the generated ones. */
+    List<String> types(@Nullable String schema, String table) throws SQLException {
+        return texts("SELECT type FROM pragma_table_xinfo(?, ?) WHERE hidden = 0", table, schema);
+    }
+
     /** A foreign key: the child's columns {@code from} refer to the columns {@code to} of the table {@code parent}. */
     record ForeignKey(String parent, List<String> from, List<String> to) {}
 

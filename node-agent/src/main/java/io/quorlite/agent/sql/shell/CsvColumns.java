@@ -150,12 +150,21 @@ record CsvColumns(List<String> targets, @Nullable CsvRow header) {
         return "column" + (index + 1);
     }
 
-    /** Compares as SQLite does, which ignores the case of ASCII letters only. */
     private static boolean contains(List<String> names, String name) {
-        return names.stream()
-                .anyMatch(other -> other.equalsIgnoreCase(name)
-                        && IntStream.range(0, name.length())
-                                .allMatch(i -> name.charAt(i) < 0x80 || name.charAt(i) == other.charAt(i)));
+        return indexOf(names, name) >= 0;
+    }
+
+    /** Returns a name's position, or -1. Compares as SQLite does, which ignores the case of ASCII letters only. */
+    static int indexOf(List<String> names, String name) {
+        for (int position = 0; position < names.size(); position++) {
+            String other = names.get(position);
+            if (other.equalsIgnoreCase(name)
+                    && IntStream.range(0, name.length())
+                            .allMatch(i -> name.charAt(i) < 0x80 || name.charAt(i) == other.charAt(i))) {
+                return position;
+            }
+        }
+        return -1;
     }
 
     private static AgentException error(String problem, String hint) {

@@ -3,29 +3,47 @@ package io.quorlite.agent.sql.shell;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ExitCode;
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Queue;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The values that {@code .import} takes from a CSV file, row by row, and the summary of them. Not thread-safe. */
 final class CsvContent {
+    /** The heap for the rows that are searched for the decimal mark after an ambiguous number. */
+    private static final long AHEAD_BYTES_MAX = 8 << 20;
+
+    /**
+     * The columns of the table that receives the rows. The lists are empty if the table does not exist.
+     *
+     * @param stored the columns that can be inserted into
+     * @param types the declared types of those columns
+     * @param all those columns and the generated ones
+     */
+    record Table(List<String> stored, List<String> types, List<String> all) {
+        CsvNumbers.Target target(String column) {
+            String type = stored.isEmpty() ? "TEXT" : types.get(CsvColumns.indexOf(stored, column));
+            return new CsvNumbers.Target(column, type, ColumnKind.of(type));
+        }
+    }
+
     private final TextLines lines;
     private final ImportOptions options;
     private final CsvReader rows;
     private final CsvColumns columns;
-    private @Nullable CsvRow first; // the first row, until next() returns it; null if that row is the header
+    private final CsvNumbers numbers;
+    private final Queue<CsvNumbers.Row> ahead = new ArrayDeque<>(); // rows that are read, but not yet returned
+    private long aheadBytes;
+    private @Nullable CsvRow first; // the first row, until it is read ahead; null if that row is the header
     private long lastLine;
     private long count;
     private long shorter;
     private long empty;
 
-    /**
-     * Reads the file up to its first row.
-     *
-     * @param stored the table's columns that can be inserted into; empty if the table does not exist
-     * @param all those columns and the generated ones
-     */
-    CsvContent(TextLines lines, ImportOptions options, List<String> stored, List<String> all) throws IOException {
+    /** Reads the file up to its first row. */
+    CsvContent(TextLines lines, ImportOptions options, Table table) throws IOException {
+        List<String> stored = table.stored();
         this.lines = lines;
         this.options = options;
         this.rows = CsvFormat.open(lines, options);
@@ -34,23 +52,23 @@ final class CsvContent {
         while (row != null && row.isBlank() && options.header() && !mayBeData(options, stored)) {
             row = nextRow();
         }
-        if (row == null
-                && skipped != null
-                && !stored.isEmpty()) { // a header-only file (an empty table), and --skip removed the header
-            this.columns = new CsvColumns(stored, null);
-            return;
-        }
-        if (row == null) {
+        if (row == null && (skipped == null || stored.isEmpty())) {
             throw new AgentException(
                     ExitCode.USAGE,
                     "CSV",
                     "There are no rows in " + options.file().path() + ".",
                     "");
         }
-        this.columns = stored.isEmpty()
-                ? CsvColumns.ofNewTable(row, options)
-                : CsvColumns.ofTable(skipped, row, options, stored, all);
-        if (row.equals(columns.header())) {
+        if (row == null) { // a header-only file (an empty table), and --skip removed the header
+            this.columns = new CsvColumns(stored, null);
+        } else if (stored.isEmpty()) {
+            this.columns = CsvColumns.ofNewTable(row, options);
+        } else {
+            this.columns = CsvColumns.ofTable(skipped, row, options, stored, table.all());
+        }
+        this.numbers = new CsvNumbers(
+                options, columns.names().stream().map(table::target).toList(), rows.separator());
+        if (row != null && row.equals(columns.header())) {
             empty = 0; // do not count the empty rows above the header
         } else {
             first = row;
@@ -71,16 +89,32 @@ final class CsvContent {
     }
 
     /** Returns the values of the next row, or null at the end. */
-    @Nullable List<@Nullable String> next() throws IOException {
+    @Nullable List<@Nullable Object> next() throws IOException {
+        if (ahead.isEmpty() && !readAhead()) {
+            return null;
+        }
+        CsvNumbers.Row row = ahead.remove();
+        boolean more = true;
+        while (more && aheadBytes < AHEAD_BYTES_MAX && numbers.needsLaterRows(row)) {
+            more = readAhead();
+        }
+        aheadBytes -= row.bytes();
+        lastLine = row.line();
+        count++;
+        return numbers.values(row);
+    }
+
+    /** Appends the file's next row to {@link #ahead}. Returns false at the end. */
+    private boolean readAhead() throws IOException {
         CsvRow row = first == null ? nextRow() : first;
         first = null;
         if (row == null) {
-            return null;
+            return false;
         }
-        lastLine = row.line();
-        count++;
         shorter += row.cells().size() < columns.targets().size() ? 1 : 0;
-        return columns.values(row);
+        CsvNumbers.Row parsed = numbers.read(row.line(), columns.values(row));
+        aheadBytes += parsed.bytes();
+        return ahead.add(parsed);
     }
 
     private @Nullable CsvRow nextRow() throws IOException {
@@ -107,6 +141,7 @@ final class CsvContent {
                 + (shorter == 0 ? "" : ", " + shorter + " of them with fewer cells than columns") + ": "
                 + String.join(", ", columns()) + " (" + lines.charset().name() + ", "
                 + CsvFormat.describe(rows.separator())
+                + (numbers.mark() == DecimalMark.COMMA ? ", decimal comma" : "")
                 + (options.header() && columns.header() == null ? ", no header" : "") + ")";
         if (!columns.ignored().isEmpty()) {
             summary += "\nIgnored the file's unnamed or generated columns: "

@@ -17,6 +17,8 @@ final class CsvFormat {
     /** The line with which a file tells Excel its separator. */
     private static final Pattern SEPARATOR_LINE = Pattern.compile("(?i)(\"?)sep=([^\"\r\n])\\1\\R");
 
+    private static final Pattern COMMA_OUTSIDE_NUMBER = Pattern.compile("(?<!\\d),|,(?!\\d)");
+
     /** The number of lines, after the skipped ones, that are parsed with each candidate separator. */
     private static final int SAMPLE_LINES = 200;
 
@@ -54,7 +56,7 @@ final class CsvFormat {
 
     /**
      * Detects the separator. Prefers one that gives all rows the same number of cells, and then the one that gives the
-     * first row the most cells.
+     * first row the most cells. Decimal commas can fit that rule in a file without a header, so they rank last.
      */
     private static char separator(List<String> sample, ImportOptions options) throws IOException {
         if (options.dialect() == Dialect.ASCII) {
@@ -64,7 +66,7 @@ final class CsvFormat {
         int most = 1;
         for (char candidate : SEPARATORS.toCharArray()) {
             int cells = score(sample, candidate, options.skip());
-            if (cells > most) {
+            if (cells > most || best == ',' && cells > EVEN_BONUS && hasCommasOnlyInNumbers(sample, options.skip())) {
                 best = candidate;
                 most = cells;
             }
@@ -81,6 +83,12 @@ final class CsvFormat {
                     "Omit --csv or, to import each line as one cell, add --colsep ,");
         }
         return ',';
+    }
+
+    private static boolean hasCommasOnlyInNumbers(List<String> sample, int skip) {
+        return sample.stream()
+                .skip(skip)
+                .noneMatch(line -> COMMA_OUTSIDE_NUMBER.matcher(line).find());
     }
 
     /**

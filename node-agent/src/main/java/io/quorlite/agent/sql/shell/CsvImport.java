@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The SQL shell's {@code .import} command: imports a CSV file into a table atomically. By default, the first row names
- * the columns. Cells are imported as text without conversion, so values such as "007", "1,50" and "01/02/2024" stay as
- * they are.
+ * the columns. A new table has TEXT columns, so values such as "007", "1,50" and "01/02/2024" stay as they are.
+ * {@link CsvNumbers} converts the cells for an existing table's numeric columns.
  */
 final class CsvImport {
     /** The maximum number of rows per JDBC batch. */
@@ -47,17 +47,19 @@ final class CsvImport {
     String run(List<String> arguments) throws SQLException, IOException {
         cancelled.set(false); // ignore a cancellation that arrived before this import started
         ImportOptions options = ImportOptions.parse(arguments);
-        List<String> stored = catalog.columns(options.schema(), options.table(), false);
-        List<String> all = catalog.columns(options.schema(), options.table(), true);
+        CsvContent.Table table = new CsvContent.Table(
+                catalog.columns(options.schema(), options.table(), false),
+                catalog.types(options.schema(), options.table()),
+                catalog.columns(options.schema(), options.table(), true));
         try (TextLines lines = options.file().open()) {
-            CsvContent content = new CsvContent(lines, options, stored, all);
+            CsvContent content = new CsvContent(lines, options, table);
             boolean large = options.file().sizeBytes() > transactionBytesMax;
-            if (stored.isEmpty()) {
+            if (table.stored().isEmpty()) {
                 intoNewTable(content, options, large);
             } else if (large) {
                 appendLarge(content, options);
             } else {
-                appendSmall(content, options, stored, all);
+                appendSmall(content, options, table);
             }
             return content.summary();
         }
@@ -104,13 +106,13 @@ final class CsvImport {
      * Appends a small CSV file to an existing table in one transaction, through a staging table. The staging table is
      * never committed, so it cannot disturb another import.
      */
-    private void appendSmall(CsvContent content, ImportOptions options, List<String> stored, List<String> all)
+    private void appendSmall(CsvContent content, ImportOptions options, CsvContent.Table table)
             throws SQLException, IOException {
         String staging = options.qualified("append to " + options.table());
         StagedRows rows = new StagedRows(transactions, options, staging, content.columns());
         append(content, rows, () -> stage(content, rows), () -> {
             try (TextLines lines = options.file().open()) {
-                stage(new CsvContent(lines, options, stored, all), rows);
+                stage(new CsvContent(lines, options, table), rows);
             }
         });
     }
@@ -189,15 +191,15 @@ final class CsvImport {
         int rows = 0;
         int chars = 0;
         try (PreparedStatement insert = connection.prepareStatement(sql)) {
-            List<@Nullable String> values;
+            List<@Nullable Object> values;
             while ((values = content.next()) != null) {
                 int parameter = 1;
                 if (withLine) {
                     insert.setLong(parameter++, content.lastLine());
                 }
-                for (String value : values) {
-                    insert.setString(parameter++, value);
-                    chars += value == null ? 0 : value.length();
+                for (Object value : values) {
+                    insert.setObject(parameter++, value);
+                    chars += value instanceof String text ? text.length() : Long.BYTES;
                 }
                 insert.addBatch();
                 if (++rows >= BATCH_ROWS || chars >= BATCH_CHARS) {

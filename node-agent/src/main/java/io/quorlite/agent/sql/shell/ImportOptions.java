@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param keepEmpty whether to import rows without any value, instead of skipping them
  * @param trim whether to strip the whitespace around unquoted cells
  * @param separator the separator that the user has named; null to detect the separator
+ * @param decimalMark the decimal mark that the user has named; null to detect the mark
  */
 record ImportOptions(
         InputFile file,
@@ -26,13 +27,15 @@ record ImportOptions(
         boolean keepEmpty,
         boolean trim,
         Dialect dialect,
-        @Nullable Character separator) {
+        @Nullable Character separator,
+        @Nullable DecimalMark decimalMark) {
     private static final String USAGE = """
     Usage: .import [OPTION...] FILE TABLE
       --skip N       skips N leading lines
       --no-header    the file has no column names
       --keep-empty   imports rows without any value as NULLs
       --trim         strips the spaces around unquoted cells
+      --decimal MARK numbers have a decimal point or comma
       --csv          cells are separated by commas, as in sqlite3
       --ascii        cells and rows are separated by 0x1F and 0x1E, as in sqlite3
       --colsep CHAR  cells are separated by CHAR; \\t is a tab
@@ -54,6 +57,7 @@ record ImportOptions(
         boolean trim = false;
         Dialect dialect = Dialect.DETECTED;
         Character separator = null;
+        DecimalMark decimalMark = null;
         for (Iterator<String> words = arguments.iterator(); words.hasNext(); ) {
             String word = words.next();
             switch (word.startsWith("--") ? word.substring(1) : word) { // sqlite3 accepts one dash or two
@@ -64,6 +68,7 @@ record ImportOptions(
                 case "-csv" -> dialect = Dialect.CSV;
                 case "-ascii" -> dialect = Dialect.ASCII;
                 case "-colsep" -> separator = separator(value(word, words));
+                case "-decimal" -> decimalMark = decimalMark(value(word, words));
                 case "-schema" -> schema = value(word, words);
                 case "-v" -> {} // -v is ignored: the summary is always printed
                 default -> {
@@ -78,7 +83,16 @@ record ImportOptions(
             throw usage(".import takes a file and a table; put a name with spaces in quotes.");
         }
         return new ImportOptions(
-                InputFile.named(names.get(0)), schema, names.get(1), skip, header, keepEmpty, trim, dialect, separator);
+                InputFile.named(names.get(0)),
+                schema,
+                names.get(1),
+                skip,
+                header,
+                keepEmpty,
+                trim,
+                dialect,
+                separator,
+                decimalMark);
     }
 
     /** Returns the quoted name of a table in the target table's schema. */
@@ -109,6 +123,14 @@ record ImportOptions(
                     ExitCode.USAGE, "--colsep takes one character other than a double quote, not '" + text + "'");
         }
         return text.charAt(0);
+    }
+
+    private static DecimalMark decimalMark(String text) {
+        return switch (text) {
+            case "point", "." -> DecimalMark.POINT;
+            case "comma", "," -> DecimalMark.COMMA;
+            default -> throw new AgentException(ExitCode.USAGE, "--decimal takes point or comma, not '" + text + "'");
+        };
     }
 
     private static AgentException usage(String problem) {

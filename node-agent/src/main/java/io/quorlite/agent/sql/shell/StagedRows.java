@@ -119,9 +119,13 @@ record StagedRows(Transactions transactions, ImportOptions options, String stagi
         if (!key.parent().equalsIgnoreCase(options.table())) {
             return condition;
         }
-        return condition + " AND ((" + String.join(", ", child) + ") IN (SELECT "
-                + key.to().stream().map(this::cell).collect(Collectors.joining(", ")) + " FROM " + staging
+        return condition + " AND ((" + asText(key.from()) + ") IN (SELECT " + asText(key.to()) + " FROM " + staging
                 + " s)) IS NOT TRUE";
+    }
+
+    /** Returns the columns' cells as text, because the same key is staged as a number only for a numeric column. */
+    private String asText(List<String> names) {
+        return names.stream().map(name -> "CAST(" + cell(name) + " AS TEXT)").collect(Collectors.joining(", "));
     }
 
     /** Returns the expression for a target column's value in the staging table {@code s}. */

@@ -278,7 +278,7 @@ class CsvImportTest {
                 "4,,a,7   | UNIQUE constraint failed: t.name",
                 "4,,,7    | NOT NULL constraint failed: t.name",
                 "4,,bad,7 | CHECK constraint failed",
-                "x,,x,7   | datatype mismatch",
+                "1.5,,x,7 | datatype mismatch",
                 "4,6,x,7  | FOREIGN KEY constraint failed",
                 "4,,x,8   | FOREIGN KEY constraint failed",
             })
