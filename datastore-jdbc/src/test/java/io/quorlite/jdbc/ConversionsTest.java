@@ -149,6 +149,8 @@ class ConversionsTest {
 
     private static final List<Difference> DIFFERENCES = List.of(
             new Difference("get(NString|Blob|NClob)", ".*", "it does not have them"),
+            new Difference(".*(String|CharacterStream|Clob|AsciiStream)", "x'00ff41'", "it replaces invalid UTF-8"),
+            new Difference("getAsciiStream", "'é😀'", "it replaces other characters with question marks"),
             new Difference("getURL", "null", "it does not have it; null is null"),
             new Difference(
                     "getBigDecimal|getObject (Boolean|Integer|Long|Float|Double|BigDecimal)",

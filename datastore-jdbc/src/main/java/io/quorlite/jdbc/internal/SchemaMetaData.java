@@ -4,6 +4,7 @@ import io.quorlite.jdbc.internal.metadata.ColumnTypes;
 import io.quorlite.jdbc.internal.metadata.ConstraintNames;
 import io.quorlite.jdbc.internal.metadata.SqliteCapabilities;
 import io.quorlite.jdbc.internal.metadata.SqliteNames;
+import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -108,6 +109,15 @@ final class SchemaMetaData implements SqliteCapabilities, SqliteNames, EmptyMeta
                 pattern(column));
     }
 
+    /**
+     * Reads SQL of the schema, or an empty string for NULL. Invalid UTF-8, as in a Latin-1 comment, must not make the
+     * whole schema unreadable.
+     */
+    private static String text(ResultSet found, int column) throws SQLException {
+        byte[] bytes = found.getBytes(column);
+        return bytes == null ? "" : new String(bytes, StandardCharsets.UTF_8);
+    }
+
     private static @Nullable Object[] column(ResultSet found) throws SQLException {
         String declared = found.getString(3);
         // An untyped column accepts any value, but tools need a type name.
@@ -127,7 +137,7 @@ final class SchemaMetaData implements SqliteCapabilities, SqliteNames, EmptyMeta
             number(10),
             number(notNull ? columnNoNulls : columnNullable),
             null,
-            found.getString(5),
+            found.getObject(5) == null ? null : text(found, 5),
             null,
             null,
             number(NO_LIMIT),
@@ -157,7 +167,7 @@ final class SchemaMetaData implements SqliteCapabilities, SqliteNames, EmptyMeta
                     found.getString(1),
                     found.getString(2),
                     found.getLong(3),
-                    ConstraintNames.of(found.getString(4)).primaryKey()
+                    ConstraintNames.of(text(found, 4)).primaryKey()
                 },
                 "SELECT t.name, c.name, c.pk, t.sql FROM " + TABLES + " t, pragma_table_xinfo(t.name) c"
                         + " WHERE t.name = ? COLLATE NOCASE AND c.pk > 0 ORDER BY c.name",
@@ -232,8 +242,8 @@ final class SchemaMetaData implements SqliteCapabilities, SqliteNames, EmptyMeta
                     rule(found.getString(6)),
                     rule(found.getString(7)),
                     // as in sqlite-jdbc, an unnamed key has an empty name
-                    Objects.toString(ConstraintNames.of(found.getString(8)).foreignKey(found.getInt(9)), ""),
-                    Objects.toString(ConstraintNames.of(found.getString(10)).primaryKey(), ""),
+                    Objects.toString(ConstraintNames.of(text(found, 8)).foreignKey(found.getInt(9)), ""),
+                    Objects.toString(ConstraintNames.of(text(found, 10)).primaryKey(), ""),
                     number(importedKeyNotDeferrable)
                 },
                 // A foreign key without a column list refers to the parent's primary key.

@@ -5,7 +5,8 @@ package io.quorlite.jdbc.session;
  *
  * <p>One thread at a time may use it, but any thread may call {@link #cancel()}, {@link #inTransaction()} and
  * {@link #close()}. Values are limited to SQLite's five storage classes: null, {@link Long}, {@link Double},
- * {@link String} and {@code byte[]}. The JDBC driver also passes decimals as parameters, in an internal type.
+ * {@link String} and {@code byte[]}. A TEXT value that is not valid UTF-8 is returned as {@code byte[]}. The JDBC
+ * driver also passes decimals as parameters, in an internal type.
  *
  * <p><b>Atomicity.</b> Each {@link #execute} is atomic, even with several statements or parameter sets. Outside a
  * transaction it runs as one transaction. Inside a transaction, a failure rolls back to the start of the call.

@@ -220,7 +220,7 @@ final class PreparedStatements {
     private void read(Prepared prepared, RowSink sink) throws SQLException {
         try (ResultSet rows = prepared.rows(schema)) {
             List<Column> columns = prepared.columns(rows, schema);
-            ResultRowReader reader = new ResultRowReader(prepared.pointer(), columns.size(), sink::charge);
+            ResultRowReader reader = new ResultRowReader(prepared.pointer(), columns.size(), sink);
             sink.columns(columns);
             while (advance(rows)) {
                 sink.row(reader.row());

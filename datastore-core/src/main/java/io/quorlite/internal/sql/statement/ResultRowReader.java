@@ -2,6 +2,7 @@ package io.quorlite.internal.sql.statement;
 
 import io.quorlite.internal.sql.common.SessionMemory;
 import io.quorlite.jdbc.session.Column;
+import io.quorlite.jdbc.session.internal.Utf8;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
@@ -19,7 +20,10 @@ import org.sqlite.core.DB;
 import org.sqlite.core.NativeDB;
 import org.sqlite.core.SafeStmtPtr;
 
-/** Reads result rows, keeping each value in its SQLite storage class. */
+/**
+ * Reads result rows, keeping each value in its SQLite storage class. No string can hold a TEXT value that is not valid
+ * UTF-8, so a client gets that value as a BLOB.
+ */
 final class ResultRowReader {
     private static final byte[] EMPTY = {};
 
@@ -38,6 +42,7 @@ final class ResultRowReader {
     private final SafeStmtPtr statement;
     private final int columns;
     private final LongConsumer charge;
+    private final boolean keepsInvalidText;
     private final SessionMemory.@Nullable Account
             account; // null if each value's size must be charged before it is copied
 
@@ -45,19 +50,27 @@ final class ResultRowReader {
      * Creates a reader for a running statement.
      *
      * @param columns the number of result columns
-     * @param charge called with the bytes of heap that a value needs, before they are allocated; may throw
+     * @param sink charged for the bytes of heap that a value needs, before they are allocated
      */
-    ResultRowReader(SafeStmtPtr statement, int columns, LongConsumer charge) {
-        this(statement, columns, charge, null);
+    ResultRowReader(SafeStmtPtr statement, int columns, RowSink sink) {
+        this(statement, columns, sink::charge, null, sink.keepsInvalidText());
     }
 
-    /** Creates a reader that charges {@code account}, and that copies values faster while memory is plentiful. */
+    /**
+     * Creates a reader for a client that charges {@code account}, and that copies values faster while memory is
+     * plentiful.
+     */
     ResultRowReader(SafeStmtPtr statement, int columns, SessionMemory.Account account) {
-        this(statement, columns, account::charge, account);
+        this(statement, columns, account::charge, account, true);
     }
 
     private ResultRowReader(
-            SafeStmtPtr statement, int columns, LongConsumer charge, SessionMemory.@Nullable Account account) {
+            SafeStmtPtr statement,
+            int columns,
+            LongConsumer charge,
+            SessionMemory.@Nullable Account account,
+            boolean keepsInvalidText) {
+        this.keepsInvalidText = keepsInvalidText;
         this.account = account;
         this.charge = charge;
         this.statement = statement;
@@ -107,10 +120,16 @@ final class ResultRowReader {
         return switch (db.column_type(pointer, column)) {
             case Codes.SQLITE_INTEGER -> db.column_long(pointer, column);
             case Codes.SQLITE_FLOAT -> db.column_double(pointer, column);
-            case Codes.SQLITE_TEXT -> new String(bytes(db, pointer, column, true), StandardCharsets.UTF_8);
+            case Codes.SQLITE_TEXT -> decoded(bytes(db, pointer, column, true));
             case Codes.SQLITE_BLOB -> bytes(db, pointer, column, false);
             default -> null;
         };
+    }
+
+    private Object decoded(byte[] text) {
+        return keepsInvalidText
+                ? Objects.requireNonNullElse(Utf8.decode(text), text)
+                : new String(text, StandardCharsets.UTF_8);
     }
 
     private byte[] bytes(DB db, long pointer, int column, boolean text) throws SQLException {
@@ -133,7 +152,8 @@ final class ResultRowReader {
     }
 
     /**
-     * Copies a value's bytes as they are stored. For TEXT they are UTF-8, the only encoding of a replicated database.
+     * Copies a value's bytes as they are stored. TEXT needs no conversion, because a replicated database is always
+     * UTF-8.
      */
     private byte[] copyThenCharge(DB db, long pointer, int column, boolean text) throws SQLException {
         byte[] copy = Objects.requireNonNullElse(db.column_blob(pointer, column), EMPTY); // null for an empty value

@@ -32,6 +32,14 @@ public interface RowSink {
      */
     default void charge(long bytes) {}
 
+    /**
+     * Returns whether a TEXT value that is not valid UTF-8 arrives as its bytes, as a client needs it. Otherwise the
+     * value arrives as a string with replacement characters, which the hashes of release 0.2 depend on.
+     */
+    default boolean keepsInvalidText() {
+        return false;
+    }
+
     /** Estimates the heap size of a row, in bytes. */
     static long bytes(@Nullable Object[] values) {
         long bytes = 0;
@@ -54,13 +62,23 @@ public interface RowSink {
         private @Nullable List<Column> columns;
         private long bytes;
         private final SessionMemory.Account account;
+        private final boolean forClient;
 
-        Buffer() {
-            this(SessionMemory.unlimited());
+        /** Creates a buffer for one of Quorlite's own queries. */
+        public Buffer() {
+            this.account = SessionMemory.unlimited();
+            this.forClient = false;
         }
 
+        /** Creates a buffer for a client's statement, whose rows are charged to {@code account}. */
         public Buffer(SessionMemory.Account account) {
             this.account = account;
+            this.forClient = true;
+        }
+
+        @Override
+        public boolean keepsInvalidText() {
+            return forClient;
         }
 
         @Override

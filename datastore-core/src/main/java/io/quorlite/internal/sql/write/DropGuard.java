@@ -1,7 +1,6 @@
 package io.quorlite.internal.sql.write;
 
 import io.quorlite.internal.command.SqlValue;
-import io.quorlite.internal.sql.common.SessionMemory;
 import io.quorlite.internal.sql.common.SqlFailure;
 import io.quorlite.internal.sql.statement.ReservedNames;
 import io.quorlite.internal.sql.statement.RowSink;
@@ -204,7 +203,7 @@ final class DropGuard {
     }
 
     private List<@Nullable Object[]> query(String sql, String... parameters) throws SQLException {
-        RowSink.Buffer rows = new RowSink.Buffer(SessionMemory.unlimited());
+        RowSink.Buffer rows = new RowSink.Buffer();
         writer.run(sql, Arrays.stream(parameters).map(SqlValue::of).toList(), rows);
         return Objects.requireNonNull(rows.rows()).rows();
     }

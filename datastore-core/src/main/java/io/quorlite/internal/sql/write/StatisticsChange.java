@@ -1,7 +1,6 @@
 package io.quorlite.internal.sql.write;
 
 import io.quorlite.internal.sql.common.ResultHash;
-import io.quorlite.internal.sql.common.SessionMemory;
 import io.quorlite.internal.sql.statement.RowSink;
 import io.quorlite.internal.sql.statement.SqlWriter;
 import io.quorlite.jdbc.session.Column;
@@ -48,7 +47,7 @@ final class StatisticsChange {
     }
 
     private long hash() throws SQLException {
-        RowSink.Buffer tables = new RowSink.Buffer(SessionMemory.unlimited());
+        RowSink.Buffer tables = new RowSink.Buffer();
         writer.run(TABLES, List.of(), tables);
         ResultHash hash = new ResultHash(0);
         for (@Nullable Object[] table : Objects.requireNonNull(tables.rows()).rows()) {

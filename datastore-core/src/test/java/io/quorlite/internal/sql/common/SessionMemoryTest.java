@@ -145,7 +145,7 @@ class SessionMemoryTest {
     @Test
     void readsAndChargesTheSameValuesWithAndWithoutMeasuring() throws Exception {
         String values = "SELECT '', x'', 'Zoë', 'a' || char(0) || 'b', CAST(x'5a6feb' AS TEXT), x'00ff'";
-        Object[] expected = {"", new byte[0], "Zoë", "a\0b", "Zo\uFFFD", new byte[] {0, -1}};
+        Object[] expected = {"", new byte[0], "Zoë", "a\0b", new byte[] {'Z', 'o', (byte) 0xeb}, new byte[] {0, -1}};
         String text = "SELECT hex(b) FROM t LIMIT 100";
         assertThat(query(first, values).rows().get(0)).isEqualTo(expected);
         Page measured = query(first, text);

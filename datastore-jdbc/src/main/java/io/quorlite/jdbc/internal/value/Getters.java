@@ -7,7 +7,6 @@ import java.io.StringReader;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.net.URL;
-import java.nio.charset.StandardCharsets;
 import java.sql.Array;
 import java.sql.Blob;
 import java.sql.Clob;
@@ -154,8 +153,7 @@ public interface Getters extends ResultSet {
 
     @Override
     default @Nullable InputStream getAsciiStream(int column) throws SQLException {
-        String text = getString(column);
-        return text == null ? null : new ByteArrayInputStream(text.getBytes(StandardCharsets.US_ASCII));
+        return getBinaryStream(column); // the stored bytes, because an ASCII encoder would replace other characters
     }
 
     @Override

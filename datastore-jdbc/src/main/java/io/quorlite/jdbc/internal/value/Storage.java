@@ -1,5 +1,6 @@
 package io.quorlite.jdbc.internal.value;
 
+import io.quorlite.jdbc.session.internal.Utf8;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.Reader;
@@ -17,17 +18,29 @@ import org.jspecify.annotations.Nullable;
 public final class Storage {
     private Storage() {}
 
-    public static @Nullable String toText(@Nullable Object value) {
+    /**
+     * Returns a value as text.
+     *
+     * @throws SQLException if the value consists of bytes that are not valid UTF-8
+     */
+    public static @Nullable String toText(@Nullable Object value) throws SQLException {
         if (value instanceof Double real) {
             return RealText.of(real);
         }
         if (value instanceof byte[] bytes) {
-            return new String(bytes, StandardCharsets.UTF_8);
+            String text = Utf8.decode(bytes);
+            if (text == null) {
+                throw new SQLDataException(
+                        "cannot convert " + SqlExceptions.shown(bytes) + " to text, because it is not valid UTF-8;"
+                                + " use getBytes() or setBytes() for this value",
+                        "22021");
+            }
+            return text;
         }
         return value == null ? null : value.toString();
     }
 
-    public static byte @Nullable [] toBytes(@Nullable Object value) {
+    public static byte @Nullable [] toBytes(@Nullable Object value) throws SQLException {
         if (value instanceof byte[] bytes) {
             return bytes.clone();
         }

@@ -9,6 +9,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Objects;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Verifies, value by value, that a table in the target database equals the table in the source file. */
 final class TableComparison {
@@ -40,7 +41,7 @@ final class TableComparison {
                 while (true) {
                     boolean more = wanted.next();
                     count++;
-                    if (more != found.next() || more && !Rows.areEqual(Rows.read(wanted), Rows.read(found))) {
+                    if (more != found.next() || more && !areEqual(wanted, found)) {
                         throw differs(table, "at row " + count);
                     }
                     if (!more) {
@@ -60,9 +61,21 @@ final class TableComparison {
         progress.compared(table.name(), count - 1);
     }
 
+    private static boolean areEqual(ResultSet wanted, ResultSet found) throws SQLException {
+        @Nullable Object[] ours = Rows.read(wanted);
+        @Nullable Object[] theirs = Rows.read(found);
+        for (int i = 0; i < Math.min(ours.length, theirs.length); i++) {
+            if (theirs[i] instanceof byte[] && ours[i] instanceof String text && text.indexOf('\ufffd') >= 0) {
+                ours[i] = wanted.getBytes(i + 1); // Quorlite returns a TEXT value that is not valid UTF-8 as bytes
+            }
+        }
+        return Rows.areEqual(ours, theirs);
+    }
+
     /**
-     * Returns a query for the total byte length of each column. JDBC decodes invalid UTF-8 to replacement characters,
-     * so an import that changed such text would pass the row comparison, but not a comparison of these lengths.
+     * Returns a query for the total byte length of each column. sqlite-jdbc decodes invalid UTF-8 to replacement
+     * characters, so an import that changed such text would pass the row comparison, but not a comparison of these
+     * lengths.
      */
     private static String lengthOf(SourceTable table) {
         return "SELECT "

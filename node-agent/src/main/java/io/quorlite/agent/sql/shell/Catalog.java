@@ -1,5 +1,6 @@
 package io.quorlite.agent.sql.shell;
 
+import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -91,7 +92,7 @@ final class Catalog {
         return names;
     }
 
-    /** Runs a query, and returns the values of its first column. */
+    /** Runs a query, and returns the values of its first column for display, with U+FFFD for invalid UTF-8. */
     List<String> texts(String sql, @Nullable String... parameters) throws SQLException {
         try (PreparedStatement statement = connection.get().prepareStatement(sql)) {
             for (int i = 0; i < parameters.length; i++) {
@@ -100,7 +101,10 @@ final class Catalog {
             List<String> texts = new ArrayList<>();
             try (ResultSet rows = statement.executeQuery()) {
                 while (rows.next()) {
-                    texts.add(rows.getString(1));
+                    texts.add(
+                            rows.getObject(1) instanceof byte[] bytes
+                                    ? new String(bytes, StandardCharsets.UTF_8)
+                                    : rows.getString(1));
                 }
             }
             return texts;

@@ -263,8 +263,8 @@ final class SqlDump {
         String staging = "temp." + Names.quoted("large values of " + table);
         boolean staged = false;
         long lastRowid = 0;
-        // Read TEXT and BLOB values as bytes, prefixed with 't' or 'b' for the type, because the driver would replace
-        // invalid UTF-8 in a string.
+        // Read TEXT and BLOB values as bytes, prefixed with 't' or 'b' for the type, because the driver returns
+        // invalid UTF-8 as a BLOB.
         List<String> columns = names.stream()
                 .map(name ->
                         "CASE typeof(%1$s) WHEN 'text' THEN CAST('t' || %1$s AS BLOB) WHEN 'blob' THEN CAST('b' || %1$s AS BLOB) ELSE %1$s END"

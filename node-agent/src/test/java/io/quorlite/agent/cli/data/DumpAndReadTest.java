@@ -89,6 +89,11 @@ class DumpAndReadTest {
     }
 
     @Test
+    void printsTextThatIsNotUtf8AsBytes() throws Exception {
+        assertThat(run("source", "SELECT CAST(x'5a6feb' AS TEXT) AS v")).contains("x'5a6feb'");
+    }
+
+    @Test
     void dumpsSelectedTablesAndLeavesTransactionStateUnchanged() throws Exception {
         assertThat(run("source", SCHEMA + ".dump search\nDELETE FROM search;"))
                 .contains("search_data")

@@ -186,6 +186,13 @@ class TransferTest {
         }
     }
 
+    @Test
+    void importsAndVerifiesTextThatIsNotUtf8() throws Exception {
+        write("CREATE TABLE t(v);\nINSERT INTO t VALUES (CAST(x'5a6feb' AS TEXT))");
+        importFile();
+        assertThat(value("SELECT typeof(v) || hex(v) FROM t")).isEqualTo("text5A6FEB");
+    }
+
     private void assertHasRentals() throws SQLException {
         assertThat(value("SELECT count(*) FROM payment JOIN rental ON rental.id = rental"))
                 .isEqualTo("500");
