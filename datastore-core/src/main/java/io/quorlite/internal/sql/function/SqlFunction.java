@@ -53,6 +53,10 @@ public final class SqlFunction extends Function {
         }
     }
 
+    boolean isNull(int argument) throws SQLException {
+        return value_type(argument) == Codes.SQLITE_NULL;
+    }
+
     /** Returns the argument as SQLite converts it to text; null for NULL. */
     @Nullable String text(int argument) throws SQLException {
         return value_type(argument) == Codes.SQLITE_NULL ? null : Objects.requireNonNullElse(value_text(argument), "");

@@ -99,8 +99,8 @@ public final class StatementRecorder {
         if (traits.changesConnection() || traits.editsSchema()) {
             throw unsupported("creating a TEMP object or setting this PRAGMA");
         }
-        for (String function : LOCAL_FUNCTIONS) {
-            if (traits.functions().contains(function)) {
+        for (String function : traits.functions()) {
+            if (LOCAL_FUNCTIONS.contains(function) || function.startsWith("quorlite_")) {
                 throw unsupported(function + "() in a write statement");
             }
         }
