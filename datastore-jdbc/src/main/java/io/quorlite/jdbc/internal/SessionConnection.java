@@ -1,6 +1,5 @@
 package io.quorlite.jdbc.internal;
 
-import io.quorlite.jdbc.internal.value.DateStorage;
 import io.quorlite.jdbc.internal.value.SqlExceptions;
 import io.quorlite.jdbc.session.Condition;
 import io.quorlite.jdbc.session.Request;
@@ -59,12 +58,6 @@ public final class SessionConnection implements Connection {
                             + " quorlite.convert-dates), and remove the options date_class, date_precision and"
                             + " date_string_format");
         }
-    }
-
-    public DateStorage dates() {
-        return transactionState.dates().written() instanceof DateStorage named
-                ? named
-                : new DateStorage(DateStorage.DateClass.ISO, false, DateStorage.DEFAULT.pattern());
     }
 
     String url() {

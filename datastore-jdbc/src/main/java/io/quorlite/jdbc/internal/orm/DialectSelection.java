@@ -1,8 +1,6 @@
 package io.quorlite.jdbc.internal.orm;
 
-import io.quorlite.jdbc.internal.SessionConnection;
 import io.quorlite.jdbc.internal.metadata.SqliteNames;
-import java.sql.SQLException;
 import java.util.Map;
 import java.util.Objects;
 import org.hibernate.HibernateException;
@@ -23,7 +21,10 @@ import org.jspecify.annotations.Nullable;
  * community's resolver, depending on the order of the class path, and to the setting that names {@code SQLiteDialect}.
  */
 public final class DialectSelection implements ServiceContributor {
-    static final String COMMUNITY = "org.hibernate.community.dialect.SQLiteDialect";
+    static final String WRONG_DIALECT = "the dialect %s would compute wrong dates and decimals on Quorlite; remove"
+            + " hibernate.dialect or spring.jpa.database-platform, and allow JDBC metadata access";
+
+    private static final String COMMUNITY = "org.hibernate.community.dialect.SQLiteDialect";
 
     @Override
     public void contribute(StandardServiceRegistryBuilder registry) {
@@ -35,42 +36,37 @@ public final class DialectSelection implements ServiceContributor {
         });
     }
 
-    static boolean isHibernateTooOld() {
-        return Version.getVersionString().matches("(5|6\\.[0-5])\\..*");
-    }
-
     private static final class Factory extends DialectFactoryImpl {
+        /** Whether the database is Quorlite. Hibernate swallows a failure, and calls again without the metadata. */
+        private boolean isQuorlite;
+
         @Override
         public Dialect buildDialect(Map<String, Object> settings, @Nullable DialectResolutionInfoSource source) {
             DialectResolutionInfo info = source == null ? null : source.getDialectResolutionInfo();
-            if (info == null || !SqliteNames.DRIVER_NAME.equals(info.getDriverName())) {
+            isQuorlite |= info != null && SqliteNames.DRIVER_NAME.equals(info.getDriverName());
+            if (!isQuorlite) {
                 return super.buildDialect(settings, source);
             }
-            String named =
-                    Objects.toString(settings.get("hibernate.dialect"), "").strip();
-            if (isHibernateTooOld() || !(named.isEmpty() || named.endsWith(COMMUNITY))) {
-                System.getLogger(DialectSelection.class.getName())
-                        .log(
-                                System.Logger.Level.WARNING,
-                                "Quorlite's dialect is not in use, so date expressions can be wrong and constraints missing;"
-                                        + " use Hibernate 6.6 or later, and do not set hibernate.dialect");
-                return super.buildDialect(settings, source);
+            requireDialect(
+                    Objects.toString(settings.get("hibernate.dialect"), "").strip());
+            settings.putIfAbsent("hibernate.id.optimizer.pooled.preferred", IdBlocks.class.getName());
+            return QuorliteDialect.of(Objects.requireNonNull(info, "cannot read the Quorlite connection's metadata"));
+        }
+
+        private static void requireDialect(String named) {
+            if (Version.getVersionString().matches("(5|6\\.[0-5])\\..*")) {
+                throw new HibernateException("Quorlite's dialect needs Hibernate 6.6 or later, but this is "
+                        + Version.getVersionString() + "; upgrade Hibernate");
+            }
+            if (!named.isEmpty() && !named.endsWith(COMMUNITY)) {
+                throw new HibernateException(WRONG_DIALECT.formatted(named));
             }
             try {
                 Class.forName(COMMUNITY);
-                settings.putIfAbsent("hibernate.id.optimizer.pooled.preferred", IdBlocks.class.getName());
-                return QuorliteDialect.of(
-                        info,
-                        info.getDatabaseMetadata()
-                                .getConnection()
-                                .unwrap(SessionConnection.class)
-                                .dates());
             } catch (ClassNotFoundException e) {
                 throw new HibernateException(
                         "Quorlite's dialect needs org.hibernate.orm:hibernate-community-dialects; add that dependency",
                         e);
-            } catch (SQLException e) {
-                throw new HibernateException("cannot read the date_class of the Quorlite connection", e);
             }
         }
     }

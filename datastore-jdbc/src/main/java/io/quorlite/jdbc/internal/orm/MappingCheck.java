@@ -1,5 +1,6 @@
 package io.quorlite.jdbc.internal.orm;
 
+import io.quorlite.jdbc.internal.SessionConnection;
 import io.quorlite.jdbc.internal.metadata.SqliteNames;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -10,29 +11,34 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.hibernate.HibernateException;
 import org.hibernate.SessionFactory;
 import org.hibernate.SessionFactoryObserver;
 import org.hibernate.boot.Metadata;
 import org.hibernate.boot.spi.BootstrapContext;
+import org.hibernate.dialect.Dialect;
 import org.hibernate.engine.jdbc.connections.spi.JdbcConnectionAccess;
 import org.hibernate.engine.jdbc.spi.JdbcServices;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.integrator.spi.Integrator;
+import org.hibernate.mapping.CheckConstraint;
 import org.hibernate.mapping.Column;
 import org.hibernate.mapping.Constraint;
 import org.hibernate.mapping.ForeignKey;
 import org.hibernate.mapping.Table;
+import org.hibernate.metamodel.mapping.JdbcMapping;
 import org.hibernate.service.spi.SessionFactoryServiceRegistry;
 
 /**
- * The checks at Hibernate's start for faults that would be silent: the wrong dialect, dates in another form, and
- * constraints that a schema update could not add.
+ * The checks at Hibernate's start for faults that would be silent: the wrong dialect, dates in another form, text
+ * beyond a column's length, and constraints that a schema update could not add.
  */
 public final class MappingCheck implements Integrator {
     private static final String JPA_ACTION = "jakarta.persistence.schema-generation.database.action";
+    private static final Pattern LIMITED_TEXT = Pattern.compile("(?i)n?(?:var)?char\\((\\d+)\\)");
     private static final String UNIQUE_KEYS =
             "SELECT i.name, c.name FROM pragma_index_list(?1) i, pragma_index_info(i.name) c WHERE i.\"unique\""
                     + " AND NOT i.partial UNION SELECT '', name FROM pragma_table_info(?1) WHERE pk";
@@ -45,51 +51,55 @@ public final class MappingCheck implements Integrator {
     public void integrate(Metadata model, BootstrapContext bootstrap, SessionFactoryImplementor factory) {
         // By name, because an application with another database lacks the dialect's superclass.
         String dialect = factory.getJdbcServices().getDialect().getClass().getName();
-        boolean isQuorlite = dialect.startsWith(getClass().getPackageName());
-        if (!isQuorlite && (!dialect.equals(DialectSelection.COMMUNITY) || DialectSelection.isHibernateTooOld())) {
+        JdbcServices services = factory.getJdbcServices();
+        if (!dialect.startsWith(getClass().getPackageName())) {
+            if (dialect.contains("SQLite")) {
+                run(connection -> rejectQuorlite(connection, dialect), services);
+            }
             return;
         }
-        JdbcServices services = factory.getJdbcServices();
-        Supplier<DateColumns> columns = () -> ((QuorliteDialect) services.getDialect()).dateColumns();
-        Check dates = connection -> columns.get().sample(connection);
-        boolean dropsTables = schemaActionIs(factory, "hibernate.hbm2ddl.auto", "create|create-drop|truncate")
-                || schemaActionIs(factory, JPA_ACTION, "drop-and-create|create-drop|truncate");
-        boolean loadsScript = Stream.of("hibernate.hbm2ddl.auto", JPA_ACTION)
-                .anyMatch(key -> schemaActionIs(factory, key, "create|create-only|populate"));
-        boolean updates =
-                Stream.of("hibernate.hbm2ddl.auto", JPA_ACTION).anyMatch(key -> schemaActionIs(factory, key, "update"));
-        if (isQuorlite) {
-            columns.get().addColumns(model);
-        }
-        if (isQuorlite && !dropsTables) {
-            run(dates, services, true); // Hibernate translates the entities' inserts before it calls an observer
-        }
+        List<Column> columns = model.collectTableMappings().stream()
+                .flatMap(table -> table.getColumns().stream())
+                .toList();
+        columns.forEach(column -> limitLength(column, model, services.getDialect()));
+        // The observer runs after the schema tool, which may have emptied the database.
         factory.addObserver(new SessionFactoryObserver() {
             @Override
             public void sessionFactoryCreated(SessionFactory created) {
-                if (!isQuorlite) {
-                    run(MappingCheck::rejectQuorlite, services, false);
-                } else if (dropsTables || loadsScript) {
-                    run(dates, services, true);
-                } else if (updates) {
-                    run(connection -> checkConstraints(connection, model), services, true);
+                if (columns.stream().anyMatch(MappingCheck::isDate)) {
+                    run(connection -> connection.unwrap(SessionConnection.class).requireUtcDates(), services);
                 }
-                if (isQuorlite) {
-                    factory.getMappingMetamodel()
-                            .forEachEntityDescriptor(entity -> entity.forEachAttributeMapping(attribute -> columns.get()
-                                    .addWriter(
-                                            entity,
-                                            attribute,
-                                            model.getEntityBinding(entity.getEntityName())
-                                                    .useDynamicInsert())));
-                    run(columns.get()::readSchema, services, true);
+                if (updatesSchema(factory)) {
+                    run(connection -> checkConstraints(connection, model), services);
                 }
             }
         });
     }
 
-    private static boolean schemaActionIs(SessionFactoryImplementor factory, String key, String pattern) {
-        return String.valueOf(factory.getProperties().get(key)).strip().matches("(?i)" + pattern);
+    private static boolean isDate(Column column) {
+        return column.getValue() != null
+                && column.getValue().getType() instanceof JdbcMapping type
+                && DateKind.of(type) != null;
+    }
+
+    /** Adds a check to a column's DDL, because SQLite ignores the length of a type. */
+    private static void limitLength(Column column, Metadata model, Dialect dialect) {
+        Matcher type = LIMITED_TEXT.matcher(column.getSqlType(model));
+        if (type.matches()) {
+            String condition = "length(" + column.getQuotedName(dialect) + ")<=" + type.group(1);
+            String name = column.getName().replaceAll("\\W", "_") + "_length";
+            // Hibernate 7 omits a named check beside another check.
+            column.addCheckConstraint(
+                    column.hasCheckConstraint()
+                            ? new CheckConstraint(condition)
+                            : new CheckConstraint(name, condition));
+        }
+    }
+
+    private static boolean updatesSchema(SessionFactoryImplementor factory) {
+        return Stream.of("hibernate.hbm2ddl.auto", JPA_ACTION)
+                .anyMatch(key ->
+                        String.valueOf(factory.getProperties().get(key)).strip().equalsIgnoreCase("update"));
     }
 
     @Override
@@ -107,7 +117,7 @@ public final class MappingCheck implements Integrator {
         void run(Connection connection) throws SQLException;
     }
 
-    private static void run(Check check, JdbcServices services, boolean hasDialect) {
+    private static void run(Check check, JdbcServices services) {
         JdbcConnectionAccess connections = services.getBootstrapJdbcConnectionAccess();
         try {
             Connection connection = connections.obtainConnection();
@@ -117,20 +127,14 @@ public final class MappingCheck implements Integrator {
                 connections.releaseConnection(connection);
             }
         } catch (SQLException e) {
-            String message =
-                    "cannot check the dialect and the schema; if the database is Quorlite, do not set hibernate.dialect, or dates may be compared wrongly: "
-                            + e.getMessage();
-            if (!hasDialect && String.valueOf(e.getSQLState()).startsWith("08")) { // plain SQLite is never unreachable
-                throw new HibernateException(message, e);
-            }
-            warn(message);
+            throw new HibernateException(e.getMessage(), e);
         }
     }
 
-    private static void rejectQuorlite(Connection connection) throws SQLException {
+    /** Rejects a dialect that Hibernate has chosen without the connection's metadata. */
+    private static void rejectQuorlite(Connection connection, String dialect) throws SQLException {
         if (SqliteNames.DRIVER_NAME.equals(connection.getMetaData().getDriverName())) {
-            throw new HibernateException(
-                    "Hibernate chose SQLiteDialect without the connection's metadata, and would compare dates wrongly; remove hibernate.dialect or spring.jpa.database-platform, and allow JDBC metadata access");
+            throw new HibernateException(DialectSelection.WRONG_DIALECT.formatted(dialect));
         }
     }
 
@@ -185,7 +189,7 @@ public final class MappingCheck implements Integrator {
         }
     }
 
-    static void warn(String message) {
+    private static void warn(String message) {
         System.getLogger(MappingCheck.class.getName()).log(System.Logger.Level.WARNING, message);
     }
 }

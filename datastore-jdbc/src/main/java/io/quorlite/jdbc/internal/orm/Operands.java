@@ -1,94 +1,104 @@
 package io.quorlite.jdbc.internal.orm;
 
-import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.IntStream;
+import java.util.Set;
 import java.util.stream.Stream;
-import org.hibernate.sql.ast.spi.SqlSelection;
+import org.hibernate.metamodel.mapping.JdbcMapping;
+import org.hibernate.metamodel.mapping.JdbcMappingContainer;
 import org.hibernate.sql.ast.tree.SqlAstNode;
-import org.hibernate.sql.ast.tree.expression.Any;
+import org.hibernate.sql.ast.tree.expression.BinaryArithmeticExpression;
 import org.hibernate.sql.ast.tree.expression.CaseSearchedExpression;
 import org.hibernate.sql.ast.tree.expression.CaseSimpleExpression;
+import org.hibernate.sql.ast.tree.expression.Distinct;
 import org.hibernate.sql.ast.tree.expression.Expression;
 import org.hibernate.sql.ast.tree.expression.FunctionExpression;
-import org.hibernate.sql.ast.tree.expression.SqlTuple;
+import org.hibernate.sql.ast.tree.expression.Over;
 import org.hibernate.sql.ast.tree.expression.SqlTupleContainer;
-import org.hibernate.sql.ast.tree.predicate.ComparisonPredicate;
-import org.hibernate.sql.ast.tree.predicate.GroupedPredicate;
-import org.hibernate.sql.ast.tree.predicate.InSubQueryPredicate;
-import org.hibernate.sql.ast.tree.predicate.Junction;
-import org.hibernate.sql.ast.tree.predicate.Predicate;
-import org.hibernate.sql.ast.tree.select.QueryPart;
+import org.hibernate.sql.ast.tree.expression.UnaryOperation;
 import org.hibernate.sql.ast.tree.select.SelectStatement;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the values that a condition compares inside tuples, subqueries and conditional expressions. */
+/** Accessors for the parts of Hibernate's expressions. */
 final class Operands {
+    /** The functions that return one of their arguments. {@code least} and {@code greatest} have both names. */
+    static final Set<String> CHOICES = Set.of(
+            "coalesce",
+            "ifnull",
+            "nullif",
+            "min",
+            "max",
+            "least",
+            "greatest",
+            "lag",
+            "lead",
+            "first_value",
+            "last_value",
+            "nth_value");
+
     private Operands() {}
 
-    /** Returns the selected expressions of a query, or of each query of a union. */
-    static List<List<Expression>> selectionsOf(QueryPart part) {
-        List<List<Expression>> rows = new ArrayList<>();
-        part.visitQuerySpecs(query -> rows.add(query.getSelectClause().getSqlSelections().stream()
-                .map(SqlSelection::getExpression)
-                .toList()));
-        return rows;
+    /** Returns the name of a called function, or an empty string for any other expression. */
+    static String nameOf(SqlAstNode node) {
+        return node instanceof FunctionExpression call ? call.getFunctionName() : "";
     }
 
-    /** Returns the selections of a subquery, the items of a tuple, or else the expression itself. */
-    static List<List<Expression>> rowsOf(Expression side) {
-        if (side instanceof SelectStatement query) {
-            return selectionsOf(query.getQueryPart());
+    static List<? extends SqlAstNode> argumentsOf(SqlAstNode node) {
+        return node instanceof FunctionExpression call ? call.getArguments() : List.of();
+    }
+
+    static Expression argument(SqlAstNode call, int index) {
+        return (Expression) argumentsOf(call).get(index);
+    }
+
+    /** Returns the type that Hibernate gives an expression, or null if it has none or several columns. */
+    static @Nullable JdbcMapping typeOf(SqlAstNode node) {
+        JdbcMappingContainer type = node instanceof Expression expression && SqlTupleContainer.getSqlTuple(node) == null
+                ? expression.getExpressionType()
+                : null;
+        return type == null || type.getJdbcTypeCount() != 1 ? null : type.getSingleJdbcMapping();
+    }
+
+    /** Returns the class in which an expression's value is bound and read; {@code Object} if that is unknown. */
+    static Class<?> classOf(SqlAstNode node) {
+        JdbcMapping type = typeOf(node);
+        return type == null ? Object.class : type.getJdbcJavaType().getJavaTypeClass();
+    }
+
+    /** Returns the numbers from which an expression is computed, or which it may return. */
+    static Stream<? extends SqlAstNode> termsOf(SqlAstNode node) {
+        if (node instanceof BinaryArithmeticExpression arithmetic) {
+            return Stream.of(arithmetic.getLeftHandOperand(), arithmetic.getRightHandOperand());
         }
-        SqlTuple tuple = SqlTupleContainer.getSqlTuple(side);
-        return List.of(tuple == null ? List.of(side) : List.copyOf(tuple.getExpressions()));
-    }
-
-    /** Returns the values that a condition compares with each other, for each position of its tuples. */
-    static List<List<Expression>> positionsOf(List<Expression> sides) {
-        List<List<Expression>> rows =
-                sides.stream().flatMap(side -> rowsOf(side).stream()).toList();
-        return IntStream.range(0, rows.stream().mapToInt(List::size).min().orElse(0))
-                .mapToObj(
-                        position -> rows.stream().map(row -> row.get(position)).toList())
-                .toList();
+        if (node instanceof UnaryOperation signed) {
+            return Stream.of(signed.getOperand());
+        }
+        return nameOf(node).equals("sum") || nameOf(node).equals("abs") ? argumentsOf(node).stream() : resultsOf(node);
     }
 
     /**
-     * Returns the subqueries of the {@code IN} and {@code ANY} conditions in a {@code WHERE} or {@code ON} clause for
-     * which null and false have the same effect.
+     * Returns the expressions whose value a conditional, a window or a subquery may return; none for any other node.
      */
-    static Stream<SelectStatement> filtersOf(@Nullable Predicate where) {
-        if (where instanceof Junction junction) {
-            return junction.getPredicates().stream().flatMap(Operands::filtersOf);
+    static Stream<? extends SqlAstNode> resultsOf(SqlAstNode node) {
+        if (node instanceof SelectStatement query) {
+            return query.getQueryPart().getFirstQuerySpec().getSelectClause().getSqlSelections().stream()
+                    .map(selection -> selection.getExpression());
         }
-        if (where instanceof GroupedPredicate group) {
-            return filtersOf(group.getSubPredicate());
-        }
-        if (where instanceof ComparisonPredicate comparison && comparison.getRightHandExpression() instanceof Any any) {
-            return Stream.of(any.getSubquery());
-        }
-        return where instanceof InSubQueryPredicate in ? Stream.of(in.getSubQuery()) : Stream.empty();
-    }
-
-    /** Returns the innermost expressions whose value a subquery or a conditional expression may return. */
-    static Stream<Expression> resultsOf(Expression value) {
-        Stream<? extends SqlAstNode> results;
-        if (value instanceof SelectStatement) {
-            results = rowsOf(value).stream().filter(row -> row.size() == 1).map(row -> row.get(0));
-        } else if (value instanceof CaseSearchedExpression choice) {
-            results = Stream.concat(
+        if (node instanceof CaseSearchedExpression choice) {
+            return Stream.concat(
                     choice.getWhenFragments().stream().map(CaseSearchedExpression.WhenFragment::getResult),
                     Stream.ofNullable(choice.getOtherwise()));
-        } else if (value instanceof CaseSimpleExpression choice) {
-            results = Stream.concat(
+        }
+        if (node instanceof CaseSimpleExpression choice) {
+            return Stream.concat(
                     choice.getWhenFragments().stream().map(CaseSimpleExpression.WhenFragment::getResult),
                     Stream.ofNullable(choice.getOtherwise()));
-        } else if (value instanceof FunctionExpression call && MixedDates.CHOICES.contains(call.getFunctionName())) {
-            results = call.getArguments().stream().limit(call.getFunctionName().equals("nullif") ? 1 : Long.MAX_VALUE);
-        } else {
-            return Stream.of(value);
         }
-        return results.flatMap(result -> result instanceof Expression inner ? resultsOf(inner) : Stream.empty());
+        if (node instanceof Over<?> window) {
+            return Stream.of(window.getExpression());
+        }
+        if (node instanceof Distinct distinct) {
+            return Stream.of(distinct.getExpression());
+        }
+        return CHOICES.contains(nameOf(node)) ? argumentsOf(node).stream() : Stream.empty();
     }
 }

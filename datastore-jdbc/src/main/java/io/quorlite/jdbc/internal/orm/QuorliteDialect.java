@@ -1,9 +1,14 @@
 package io.quorlite.jdbc.internal.orm;
 
-import io.quorlite.jdbc.internal.value.DateStorage;
+import java.sql.SQLDataException;
 import java.sql.Types;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.hibernate.JDBCException;
 import org.hibernate.boot.Metadata;
 import org.hibernate.boot.model.TypeContributions;
 import org.hibernate.boot.model.relational.SqlStringGenerationContext;
@@ -13,6 +18,7 @@ import org.hibernate.dialect.unique.AlterTableUniqueDelegate;
 import org.hibernate.dialect.unique.UniqueDelegate;
 import org.hibernate.engine.jdbc.dialect.spi.DialectResolutionInfo;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
+import org.hibernate.exception.DataException;
 import org.hibernate.exception.spi.SQLExceptionConversionDelegate;
 import org.hibernate.mapping.Column;
 import org.hibernate.mapping.ForeignKey;
@@ -22,36 +28,38 @@ import org.hibernate.query.sqm.CastType;
 import org.hibernate.service.ServiceRegistry;
 import org.hibernate.sql.ast.SqlAstTranslator;
 import org.hibernate.sql.ast.SqlAstTranslatorFactory;
+import org.hibernate.sql.ast.spi.SqlAppender;
 import org.hibernate.sql.ast.spi.StandardSqlAstTranslatorFactory;
 import org.hibernate.sql.ast.tree.Statement;
 import org.hibernate.sql.exec.spi.JdbcOperation;
 import org.hibernate.tool.schema.internal.StandardTableExporter;
 import org.hibernate.tool.schema.spi.Exporter;
+import org.hibernate.type.descriptor.jdbc.spi.JdbcTypeRegistry;
 
 /**
  * The community's SQLite dialect with constraints, and with queries that match how the driver stores values. Keeps that
  * dialect's column types.
  */
 final class QuorliteDialect extends SQLiteDialect {
-    private final DateStorage dates;
-    private final DateColumns dateColumns;
+    /** The end of the message with which one of the server's functions rejects a value. */
+    private static final Pattern DATA_ERROR = Pattern.compile("\\(SQLState (22\\d{3})\\)$");
 
-    private QuorliteDialect(DialectResolutionInfo info, DateStorage dates) {
+    private final Map<String, DecimalColumn> decimalColumns = new ConcurrentHashMap<>();
+
+    private QuorliteDialect(DialectResolutionInfo info) {
         super(info);
-        this.dates = dates;
-        this.dateColumns = new DateColumns(dates);
     }
 
     /**
      * Returns the dialect as a plain {@code Dialect}, so that the JVM can verify the caller without the community's
      * jar.
      */
-    static Dialect of(DialectResolutionInfo info, DateStorage dates) {
-        return new QuorliteDialect(info, dates);
+    static Dialect of(DialectResolutionInfo info) {
+        return new QuorliteDialect(info);
     }
 
-    DateColumns dateColumns() {
-        return dateColumns;
+    DecimalColumn decimalColumn(String table, String column) {
+        return decimalColumns.computeIfAbsent(DecimalColumn.typeQuery(table, column), DecimalColumn::new);
     }
 
     @Override
@@ -60,7 +68,7 @@ final class QuorliteDialect extends SQLiteDialect {
             @Override
             protected <T extends JdbcOperation> SqlAstTranslator<T> buildTranslator(
                     SessionFactoryImplementor factory, Statement statement) {
-                return new QueryTranslator<>(factory, statement, dates, dateColumns);
+                return new QueryTranslator<>(factory, statement, QuorliteDialect.this);
             }
         };
     }
@@ -68,9 +76,41 @@ final class QuorliteDialect extends SQLiteDialect {
     @Override
     public void contributeTypes(TypeContributions types, ServiceRegistry services) {
         super.contributeTypes(types, services);
-        if (dates.dateClass() == DateStorage.DateClass.ISO) { // the other forms must match the stored values
-            types.contributeJdbcType(new UtcTimeType());
+        JdbcTypeRegistry registry = types.getTypeConfiguration().getJdbcTypeRegistry();
+        for (int code : DateKind.OF_SQL_TYPE.keySet()) {
+            registry.addDescriptor(code, new DateJdbcType(registry.getDescriptor(code)));
         }
+    }
+
+    @Override
+    public String currentTimestamp() {
+        return DateExpressions.NOW;
+    }
+
+    @Override
+    public String getCurrentTimestampSelectString() {
+        return "select " + DateExpressions.NOW;
+    }
+
+    @Override
+    public boolean isCurrentTimestampSelectStringCallable() {
+        return false;
+    }
+
+    @Override
+    public long getFractionalSecondPrecisionInNanos() {
+        return 1;
+    }
+
+    /** Keeps a pattern in Java's syntax, which the server's function reads. */
+    @Override
+    public void appendDatetimeFormat(SqlAppender sql, String pattern) {
+        sql.appendSql(pattern.replace("'", "''"));
+    }
+
+    @Override
+    public String getLowercaseFunction() {
+        return "quorlite_lower";
     }
 
     @Override
@@ -85,12 +125,25 @@ final class QuorliteDialect extends SQLiteDialect {
                 : super.castPattern(from, to);
     }
 
-    /** Leaves a constraint violation to Hibernate's conversion by SQLState. */
+    /**
+     * Leaves a constraint violation to Hibernate's conversion by SQLState. Gives the errors of the server's functions
+     * their SQLState, which SQLite cannot carry.
+     */
     @Override
     public SQLExceptionConversionDelegate buildSQLExceptionConversionDelegate() {
         SQLExceptionConversionDelegate byErrorCode = super.buildSQLExceptionConversionDelegate();
-        return (error, message, sql) ->
-                String.valueOf(error.getSQLState()).startsWith("23") ? null : byErrorCode.convert(error, message, sql);
+        return (error, message, sql) -> {
+            Matcher state = DATA_ERROR.matcher(String.valueOf(error.getMessage()));
+            if (state.find()) {
+                return new DataException(message, new SQLDataException(error.getMessage(), state.group(1)), sql);
+            }
+            if (String.valueOf(error.getMessage()).contains("no such function: quorlite_")) {
+                return new JDBCException("this query needs Quorlite 0.7 or later on every node", error, sql);
+            }
+            return String.valueOf(error.getSQLState()).startsWith("23")
+                    ? null
+                    : byErrorCode.convert(error, message, sql);
+        };
     }
 
     /** Accepts {@code INTEGER} for a {@code long}, because an identity column must have that type. */

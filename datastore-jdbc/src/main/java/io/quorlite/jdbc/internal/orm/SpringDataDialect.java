@@ -2,19 +2,15 @@ package io.quorlite.jdbc.internal.orm;
 
 import io.quorlite.jdbc.internal.SessionConnection;
 import io.quorlite.jdbc.internal.metadata.SqliteNames;
-import io.quorlite.jdbc.internal.value.DateStorage;
 import io.quorlite.jdbc.internal.value.JavaTypes;
+import io.quorlite.jdbc.internal.value.UtcDates;
+import io.quorlite.jdbc.session.Condition;
+import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.sql.Connection;
 import java.sql.JDBCType;
 import java.sql.SQLException;
-import java.time.Instant;
-import java.time.LocalDate;
-import java.time.LocalDateTime;
-import java.time.LocalTime;
-import java.time.OffsetDateTime;
-import java.time.temporal.Temporal;
 import java.util.Collection;
-import java.util.Date;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -36,28 +32,53 @@ import org.springframework.data.relational.core.dialect.InsertRenderContexts;
 import org.springframework.data.relational.core.dialect.LimitClause;
 import org.springframework.data.relational.core.dialect.LockClause;
 import org.springframework.data.relational.core.sql.LockOptions;
+import org.springframework.data.relational.core.sql.render.SelectRenderContext;
 import org.springframework.jdbc.core.JdbcOperations;
 
 /** The dialect for Spring Data JDBC, which has none for SQLite. */
-final class SpringDataDialect extends AbstractDialect implements JdbcDialect {
-    private static final List<Class<?>> TIMES =
-            List.of(LocalDate.class, LocalTime.class, LocalDateTime.class, Instant.class, OffsetDateTime.class);
+class SpringDataDialect extends AbstractDialect implements JdbcDialect {
+    /** The reason why the database cannot take dates in the default form; null if it can. */
+    private final @Nullable SQLException oldDates;
 
-    private final DateStorage dates;
-
-    private SpringDataDialect(DateStorage dates) {
-        this.dates = dates;
+    private SpringDataDialect(@Nullable SQLException oldDates) {
+        this.oldDates = oldDates;
     }
 
     /** The entry point that {@code spring.factories} names. */
     public static final class Provider implements DialectResolver.JdbcDialectProvider {
         @Override
         public Optional<Dialect> getDialect(JdbcOperations database) {
-            return Objects.requireNonNull(database.execute((Connection connection) ->
-                    SqliteNames.DRIVER_NAME.equals(connection.getMetaData().getDriverName())
-                            ? Optional.<Dialect>of(new SpringDataDialect(
-                                    connection.unwrap(SessionConnection.class).dates()))
-                            : Optional.<Dialect>empty()));
+            return Objects.requireNonNull(database.execute(SpringDataDialect::of));
+        }
+    }
+
+    private static Optional<Dialect> of(Connection connection) throws SQLException {
+        if (!SqliteNames.DRIVER_NAME.equals(connection.getMetaData().getDriverName())) {
+            return Optional.empty();
+        }
+        try {
+            connection.unwrap(SessionConnection.class).requireUtcDates();
+            return Optional.of(translating(null));
+        } catch (SQLException e) {
+            if (!Condition.DATE_CLASS.sqlState().equals(e.getSQLState())) {
+                throw e;
+            }
+            return Optional.of(translating(e)); // the entities are unknown here, and may have no dates
+        }
+    }
+
+    private static Dialect translating(@Nullable SQLException oldDates) {
+        return new SpringDataDialect(oldDates) {
+            @Override
+            public SelectRenderContext getSelectContext() {
+                return new TextQueries(new SpringDataDialect(oldDates));
+            }
+        };
+    }
+
+    private void requireUtcDates() {
+        if (oldDates != null) {
+            throw new IllegalStateException(oldDates.getMessage(), oldDates);
         }
     }
 
@@ -108,16 +129,18 @@ final class SpringDataDialect extends AbstractDialect implements JdbcDialect {
 
     @Override
     public Collection<Object> getConverters() {
-        return dates.dateClass() == DateStorage.DateClass.ISO
-                ? List.of(new Reading(), new Writing())
-                : List.of(new Reading());
+        return List.of(new Reading(), new Writing());
+    }
+
+    private static Stream<Class<?>> dateTypes() {
+        return Stream.concat(JavaTypes.INSTANTS.stream(), JavaTypes.LOCALS.stream());
     }
 
     @ReadingConverter
     private final class Reading implements GenericConverter {
         @Override
         public Set<ConvertiblePair> getConvertibleTypes() {
-            return Stream.concat(TIMES.stream(), Stream.of(Boolean.class, Date.class))
+            return Stream.concat(dateTypes(), Stream.of(Boolean.class, BigDecimal.class, BigInteger.class))
                     .flatMap(type ->
                             Stream.of(new ConvertiblePair(String.class, type), new ConvertiblePair(Number.class, type)))
                     .collect(Collectors.toSet());
@@ -125,8 +148,12 @@ final class SpringDataDialect extends AbstractDialect implements JdbcDialect {
 
         @Override
         public @Nullable Object convert(@Nullable Object value, TypeDescriptor from, TypeDescriptor to) {
+            if (JavaTypes.isDate(to.getObjectType())) {
+                requireUtcDates();
+            }
             try {
-                return JavaTypes.read(JavaTypes.store(value, dates, null), to.getObjectType(), dates, null);
+                return JavaTypes.read(
+                        JavaTypes.store(value, UtcDates.FORM, null), to.getObjectType(), UtcDates.FORM, null);
             } catch (SQLException e) {
                 throw new IllegalArgumentException(e.getMessage(), e);
             }
@@ -138,14 +165,15 @@ final class SpringDataDialect extends AbstractDialect implements JdbcDialect {
     private final class Writing implements GenericConverter {
         @Override
         public Set<ConvertiblePair> getConvertibleTypes() {
-            return TIMES.stream()
+            return dateTypes()
                     .map(type -> new ConvertiblePair(type, JdbcValue.class))
                     .collect(Collectors.toSet());
         }
 
         @Override
         public Object convert(@Nullable Object value, TypeDescriptor from, TypeDescriptor to) {
-            return JdbcValue.of(value == null ? null : dates.store((Temporal) value), JDBCType.VARCHAR);
+            requireUtcDates();
+            return JdbcValue.of(value, JDBCType.OTHER);
         }
     }
 }

@@ -1,0 +1,80 @@
+package io.quorlite.jdbc.internal.orm;
+
+import io.quorlite.jdbc.internal.value.DeclaredDecimals;
+import java.math.BigDecimal;
+import java.sql.CallableStatement;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import org.hibernate.metamodel.mapping.JdbcMapping;
+import org.hibernate.type.descriptor.ValueBinder;
+import org.hibernate.type.descriptor.WrapperOptions;
+import org.hibernate.type.descriptor.java.JavaType;
+import org.hibernate.type.descriptor.jdbc.BasicBinder;
+import org.hibernate.type.descriptor.jdbc.DecimalJdbcType;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The type of one decimal column, which rounds the values that an entity writes. The scale comes from the schema,
+ * because a mapping often names none. It is read at the first write, when all migrations have run. Thread-safe.
+ */
+final class DecimalColumn extends DecimalJdbcType {
+    private static final long serialVersionUID = 1;
+
+    private final String typeQuery;
+    private volatile @Nullable String declaredType;
+
+    DecimalColumn(String typeQuery) {
+        this.typeQuery = typeQuery;
+    }
+
+    /** Returns whether a type is Hibernate's own for a {@code BigDecimal} in a decimal column. */
+    static boolean replaces(JdbcMapping type) {
+        return type.getJdbcType() instanceof DecimalJdbcType
+                && type.getJdbcJavaType().getJavaTypeClass() == BigDecimal.class;
+    }
+
+    /** Returns the query for a column's declared type. The names may be quoted, and the table's may have a schema. */
+    static String typeQuery(String table, String column) {
+        return "select type from pragma_table_info(%s) where name=%s collate nocase"
+                .formatted(asString(table.replaceFirst("^\\w+\\.", "")), asString(column));
+    }
+
+    private static String asString(String name) {
+        return "'" + name.replaceAll("^[\"`\\[]|[\"`\\]]$", "").replace("'", "''") + "'";
+    }
+
+    @Override
+    public <X> ValueBinder<X> getBinder(JavaType<X> type) {
+        return new BasicBinder<>(type, this) {
+            @Override
+            protected void doBind(PreparedStatement sql, X value, int index, WrapperOptions options)
+                    throws SQLException {
+                BigDecimal number = type.unwrap(value, BigDecimal.class, options);
+                sql.setBigDecimal(index, DeclaredDecimals.round(number, declaredType(sql)));
+            }
+
+            @Override
+            protected void doBind(CallableStatement call, X value, String name, WrapperOptions options)
+                    throws SQLException {
+                throw DateJdbcType.noProcedures();
+            }
+        };
+    }
+
+    private String declaredType(PreparedStatement write) throws SQLException {
+        String type = declaredType;
+        if (type == null) {
+            try (Statement query = write.getConnection().createStatement();
+                    ResultSet row = query.executeQuery(typeQuery)) {
+                if (!row.next()) {
+                    return ""; // the write reports the missing column
+                }
+                type = row.getString(1);
+            }
+            declaredType = type;
+        }
+        return type;
+    }
+}
