@@ -87,7 +87,7 @@ public final class MappingCheck implements Integrator {
         Matcher type = LIMITED_TEXT.matcher(column.getSqlType(model));
         if (type.matches()) {
             String condition = "length(" + column.getQuotedName(dialect) + ")<=" + type.group(1);
-            String name = column.getName().replaceAll("\\W", "_") + "_length";
+            String name = column.getName().replaceAll("\\W|^\\d", "_") + "_length";
             // Hibernate 7 omits a named check beside another check.
             column.addCheckConstraint(
                     column.hasCheckConstraint()

@@ -152,8 +152,10 @@ class SpringDataDialect extends AbstractDialect implements JdbcDialect {
                 requireUtcDates();
             }
             try {
-                return JavaTypes.read(
-                        JavaTypes.store(value, UtcDates.FORM, null), to.getObjectType(), UtcDates.FORM, null);
+                // Spring Data may convert a value twice, and a decimal parameter is not a stored value.
+                boolean isDecimal = value instanceof BigDecimal || value instanceof BigInteger;
+                Object stored = isDecimal ? String.valueOf(value) : JavaTypes.store(value, UtcDates.FORM, null);
+                return JavaTypes.read(stored, to.getObjectType(), UtcDates.FORM, null);
             } catch (SQLException e) {
                 throw new IllegalArgumentException(e.getMessage(), e);
             }
