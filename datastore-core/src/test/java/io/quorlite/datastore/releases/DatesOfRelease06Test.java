@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Full
 @Timeout(60)
 class DatesOfRelease06Test {
-    private static final Map<String, Class<?>> TYPES = Map.of(
+    static final Map<String, Class<?>> TYPES = Map.of(
             "sql_timestamp", Timestamp.class,
             "sql_date", Date.class,
             "sql_time", Time.class,
@@ -49,12 +49,8 @@ class DatesOfRelease06Test {
     @ParameterizedTest(name = "finalized: {0}")
     @ValueSource(booleans = {false, true})
     void valuesReadAsBeforeWithTheWritersOptions(boolean finalized, @TempDir Path directory) throws Exception {
-        Fixtures.unzip("v6/dates.zip", directory);
         TimeZone original = TimeZone.getDefault();
-        try (Datastore store = Datastore.open(DatastoreConfig.builder(directory)
-                .name("n1")
-                .clusterToken("golden")
-                .build())) {
+        try (Datastore store = open(directory)) {
             get(store.checkLinearizable());
             if (finalized) {
                 get(store.finalizeUpgrade());
@@ -74,13 +70,25 @@ class DatesOfRelease06Test {
         }
     }
 
+    static Datastore open(Path directory) throws Exception {
+        Fixtures.unzip("v6/dates.zip", directory);
+        return Datastore.open(DatastoreConfig.builder(directory)
+                .name("n1")
+                .clusterToken("golden")
+                .build());
+    }
+
     private static Connection connect(Datastore store, String database) throws Exception {
+        return new QuorliteDataSource(store.databases().source(database), options(store, database)).getConnection();
+    }
+
+    static Map<String, String> options(Datastore store, String database) throws Exception {
         Map<String, String> options = new HashMap<>();
         for (String option : writer(store, database, "options").split("&", -1)) {
             String[] nameAndValue = option.split("=", 2);
             options.put(nameAndValue[0], nameAndValue[1]);
         }
-        return new QuorliteDataSource(store.databases().source(database), options).getConnection();
+        return options;
     }
 
     private static String writer(Datastore store, String database, String column) throws Exception {
@@ -118,7 +126,7 @@ class DatesOfRelease06Test {
         assertThat(count).isEqualTo(7);
     }
 
-    private static @Nullable String iso(@Nullable Object value) {
+    static @Nullable String iso(@Nullable Object value) {
         if (value instanceof Timestamp timestamp) {
             return timestamp.toInstant().toString();
         }
