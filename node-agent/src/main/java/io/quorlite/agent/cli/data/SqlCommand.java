@@ -37,6 +37,7 @@ import picocli.CommandLine.Parameters;
             DatabaseCommands.Import.class,
             DatabaseCommands.Export.class,
             DatabaseCommands.Drop.class,
+            ConvertDatesCommand.class,
             SqlTokenCommand.class
         })
 public final class SqlCommand extends AgentCommand {
@@ -47,7 +48,7 @@ public final class SqlCommand extends AgentCommand {
             names = "--database",
             paramLabel = "NAME",
             description = "The database to open. Use this option if its name is also a sub-command: list, import,"
-                    + " export, drop or token.")
+                    + " export, drop, convert-dates or token.")
     @Nullable String database;
 
     @Option(names = "--create", description = "Create the database if it does not exist.")

@@ -185,12 +185,19 @@ class CliContractTest {
     private void checkSql() throws Exception {
         try (Connection file = DriverManager.getConnection("jdbc:sqlite:" + path("shop.sqlite"));
                 Statement statement = file.createStatement()) {
-            statement.execute("CREATE TABLE orders AS SELECT 7 AS id");
+            statement.execute("CREATE TABLE orders AS SELECT 7 AS id, 1580531415500 AS placed");
         }
         json("sql import " + path("shop.sqlite") + " shop");
         json("sql import " + path("shop.sqlite") + " spare");
         json("sql list");
         json("sql export shop " + path("exported.sqlite"));
+        String undoFile = json(
+                        "sql convert-dates spare --date-class integer --zone Asia/Tokyo --column orders.placed=instant --yes --undo-dir "
+                                + cluster.folder(),
+                        "undoFile")
+                .get("undoFile")
+                .getAsString();
+        json("sql convert-dates spare --yes --undo " + undoFile, "file");
         String id =
                 json("sql token create shop --ttl 1h", "id", "token").get("id").getAsString();
         golden.mask(id);
