@@ -63,6 +63,9 @@ public final class QuorliteAutoConfiguration {
             QuorliteNode node = builder.start();
             try {
                 awaitReady(node, properties.readyTimeout());
+                if (properties.convertDates() != null) {
+                    properties.convertDates().run(node.store(), properties);
+                }
             } catch (Exception e) {
                 node.close();
                 throw e;

@@ -27,7 +27,8 @@ record QuorliteProperties(
         @Nullable Duration readyTimeout,
         @DefaultValue("immediate") TransactionMode transactionMode,
         @DefaultValue Map<String, String> options,
-        @DefaultValue Map<String, String> settings) {
+        @DefaultValue Map<String, String> settings,
+        @Nullable StartupConversion convertDates) {
 
     enum TransactionMode {
         DEFERRED,
