@@ -12,9 +12,7 @@ import io.quorlite.systemtests.fixture.FormerBuild;
 import io.quorlite.systemtests.fixture.SteadyWrites;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
-import java.net.URLClassLoader;
 import java.sql.Connection;
-import java.sql.Driver;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -22,7 +20,6 @@ import java.sql.SQLIntegrityConstraintViolationException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Properties;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -145,25 +142,20 @@ class EarlierReleasesIT {
 
     @ParameterizedTest
     @MethodSource("releasesWithSql")
-    void jdbcDriverOfReleaseWorksWithThisBuild(Release release) throws Exception {
-        FormerBuild former = FormerBuild.of(release);
-        ClassLoader original = Thread.currentThread().getContextClassLoader();
-        try (AgentCluster cluster = AgentCluster.of(1);
-                URLClassLoader libraries = former.libraries()) {
+    void jdbcDriverOfReleaseWritesDatabaseWithoutDateRecord(Release release) throws Exception {
+        try (FormerDriver driver = new FormerDriver(FormerBuild.of(release));
+                AgentCluster cluster = AgentCluster.of(1)) {
             AgentNode node = cluster.node(1);
-            node.ok("sql", "--create", "app", "-c", "CREATE TABLE item (name TEXT UNIQUE, image BLOB)");
-            Thread.currentThread().setContextClassLoader(libraries); // the driver finds its transport as a service
-            Driver driver = libraries
-                    .loadClass("io.quorlite.jdbc.QuorliteDriver")
-                    .asSubclass(Driver.class)
-                    .getConstructor()
-                    .newInstance();
-            try (Connection connection = driver.connect(SqlInsertLoad.url(List.of(node)), new Properties())) {
-                assertThat(connection.getClass().getClassLoader()).isSameAs(libraries);
+            node.ok("sql", "--create", "app", "-c", "SELECT 1"); // a write would record the form utc
+            try (Connection connection = driver.connect(SqlInsertLoad.url(List.of(node)))) {
+                connection.createStatement().execute("CREATE TABLE item (name TEXT UNIQUE, image BLOB)");
                 commitsAndRollsBack(connection);
+
+                node.ok("sql", "app", "-c", "PRAGMA quorlite_date_class = utc");
+                connection.setAutoCommit(true);
+                assertThatThrownBy(() -> connection.createStatement().execute("DELETE FROM item"))
+                        .hasMessageContaining("Upgrade the driver");
             }
-        } finally {
-            Thread.currentThread().setContextClassLoader(original);
         }
     }
 
