@@ -50,13 +50,18 @@ public final class SqliteComparison implements AutoCloseable {
 
     /** Runs SQL on both databases. Returns a description of any difference, or an empty string. */
     String difference(String sql, @Nullable Object... values) {
-        String expected = answer(sqlite, sql, values);
         boolean repeatable = !session.inTransaction();
         String actual = answer(session, sql, values);
         for (int i = 0; repeatable && actual.startsWith(Condition.CONFLICT.sqlState()) && i < REPEATED_MAX; i++) {
             actual = answer(
                     session, sql, values); // retry as an application would: the leader may change on a busy machine
         }
+        if (actual.startsWith(Condition.OUT_OF_RANGE.sqlState())
+                && Arrays.stream(values)
+                        .anyMatch(value -> value instanceof Long big && Math.abs((double) big) >= 0x1p53)) {
+            return ""; // SQLite would round the parameter for a REAL column, and Quorlite has not run the statement
+        }
+        String expected = answer(sqlite, sql, values);
         return actual.equals(expected) ? "" : sql + "\nSQLite: " + expected + "\nhere:   " + actual + "\n";
     }
 

@@ -16,6 +16,7 @@ import io.quorlite.jdbc.session.Transaction;
 import io.quorlite.jdbc.session.Transaction.ReadLevel;
 import io.quorlite.jdbc.session.internal.ByteReader;
 import io.quorlite.jdbc.session.internal.ByteWriter;
+import io.quorlite.jdbc.session.internal.DecimalText;
 import io.quorlite.testing.Seeds;
 import java.time.Duration;
 import java.util.Arrays;
@@ -60,6 +61,26 @@ class MessagesTest {
         T read = reading.apply(in);
         assertThat(in.remaining()).isZero();
         return read;
+    }
+
+    @Test
+    void requestOfRelease06IsAPrefixWithDecimalsAsText() {
+        Request request = Request.of("SELECT ?, ?", "1.50", new DecimalText("1.50"));
+        SessionCall call = new SessionCall(List.of(), null, new SessionCall.Execute(request));
+        byte[] bytes = call.encode(1 << 10);
+        int addedBytes = 4; // the client's dates, the decimal's position, and the end of the positions
+
+        Request arrived = ((SessionCall.Execute) sent(call).step()).request();
+        Request old = ((SessionCall.Execute) SessionCall.decode(new ByteReader(
+                                Arrays.copyOf(bytes, bytes.length - addedBytes),
+                                MalformedMessageException::undecodable))
+                        .step())
+                .request();
+
+        assertThat(arrived.parameters().get(0)).containsExactly("1.50", new DecimalText("1.50"));
+        assertThat(arrived.dates()).isEqualTo(Request.Dates.NONE);
+        assertThat(old.parameters().get(0)).containsExactly("1.50", "1.50");
+        assertThat(old.dates()).isEqualTo(Request.Dates.OLD_DRIVER);
     }
 
     @Test
