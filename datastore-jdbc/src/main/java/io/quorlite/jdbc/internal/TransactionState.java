@@ -38,21 +38,13 @@ public final class TransactionState {
 
     private final Session session;
     private final ConnectionDates dates;
-    private Transaction next;
-    /**
-     * Whether {@code PRAGMA query_only} is on. Kept apart from {@link #next}, so that the pragma cannot undo
-     * {@code setReadOnly(true)}.
-     */
-    private boolean queryOnly;
+    private final TransactionSettings settings;
 
     /**
      * Whether an earlier part of the current SQL string may have committed changes. The driver splits a string at the
      * pragmas that it handles itself, and executes the parts separately.
      */
     private boolean partlyCommitted;
-
-    /** Whether foreign keys are turned on again when the open transaction ends. */
-    private boolean foreignKeysPending;
 
     private boolean autoCommit = true;
 
@@ -92,7 +84,7 @@ public final class TransactionState {
     public TransactionState(Session session, Transaction next, ConnectionDates dates) {
         this.dates = dates;
         this.session = session;
-        this.next = next;
+        this.settings = new TransactionSettings(session, next);
     }
 
     /**
@@ -128,7 +120,7 @@ public final class TransactionState {
                     parameters,
                     pageRows,
                     timeoutMillis,
-                    effective(),
+                    settings.effective(),
                     rowids,
                     stated);
             return call(statement, expectsOpenTransaction, () -> {
@@ -186,58 +178,10 @@ public final class TransactionState {
             }
             results.addAll(executeStatements(part, requests));
             part.clear();
-            results.add(executePragma(pragma));
+            results.add(settings.execute(pragma, autoCommit));
         }
         results.addAll(executeStatements(part, requests));
         return new Results(results);
-    }
-
-    private Result executePragma(DriverPragma pragma) throws SessionException {
-        Boolean wanted = pragma.wanted();
-        return switch (pragma.setting()) {
-            case FOREIGN_KEYS -> {
-                if (wanted != null) {
-                    setForeignKeys(wanted);
-                }
-                yield pragma.foreignKeysResult(session, effective());
-            }
-            case QUERY_ONLY -> {
-                if (wanted != null && wanted != queryOnly) {
-                    // Reject a change of query_only inside a transaction. Plain SQLite applies it at once, so ignoring
-                    // it would let unwanted writes through.
-                    if (session.inTransaction()) {
-                        throw new SessionException(
-                                Condition.REFUSED,
-                                "cannot change PRAGMA query_only while a transaction is open; commit or roll back first");
-                    }
-                    queryOnly = wanted;
-                }
-                yield pragma.result(queryOnly);
-            }
-        };
-    }
-
-    /**
-     * Applies {@code PRAGMA foreign_keys}. As in SQLite, the pragma cannot change an open transaction. With auto-commit
-     * off, the application does not see where a transaction begins, so an ON inside a transaction takes effect when
-     * that transaction ends; otherwise an earlier OFF would stay in force unnoticed.
-     */
-    private void setForeignKeys(boolean on) {
-        if (!session.inTransaction()) {
-            next = next.foreignKeys(on).guardDrops(next.guardDrops() && !on);
-            foreignKeysPending = false;
-        } else if (!autoCommit) {
-            foreignKeysPending = on;
-        }
-    }
-
-    /** Returns the settings of the open or next transaction, including the effects of pragmas. */
-    private Transaction effective() {
-        if (foreignKeysPending && !session.inTransaction()) {
-            next = next.foreignKeys(true);
-            foreignKeysPending = false;
-        }
-        return queryOnly ? next.readOnly(true) : next;
     }
 
     private List<Result> executeStatements(List<String> texts, Function<String, Request> requests)
@@ -447,7 +391,7 @@ public final class TransactionState {
     Transaction next() {
         lock.lock();
         try {
-            return next;
+            return settings.next();
         } finally {
             lock.unlock();
         }
@@ -457,12 +401,7 @@ public final class TransactionState {
         lock.lock();
         try {
             requireOpen();
-            if (!transaction.equals(next) && session.inTransaction()) {
-                throw new SQLException(
-                        "cannot change transaction settings while a transaction is open; commit or roll back first",
-                        "25001");
-            }
-            next = transaction;
+            settings.next(transaction);
         } finally {
             lock.unlock();
         }
@@ -509,7 +448,7 @@ public final class TransactionState {
     void requireDatesAccepted() throws SQLException {
         lock.lock();
         try {
-            call(this, () -> session.execute(dates.probe(effective())));
+            call(this, () -> session.execute(dates.probe(settings.effective())));
         } finally {
             lock.unlock();
         }
@@ -538,7 +477,7 @@ public final class TransactionState {
         try {
             boolean open = threadId == Thread.currentThread().getId()
                     && !closed()
-                    && !next.readOnly()
+                    && !settings.next().readOnly()
                     && session.inTransaction();
             if (open && tag.isEmpty()) {
                 tag = threadTag.get();
@@ -570,19 +509,19 @@ public final class TransactionState {
             failure.initCause(abortCause);
             throw failure;
         }
-        boolean mayLock = !next.readOnly()
+        boolean mayLock = !settings.next().readOnly()
                 && (!autoCommit || begun || !SqlText.split(sql).stream().allMatch(SqlText::onlyReads));
         threadId = Thread.currentThread().getId();
         tag = mayLock ? ThreadTransactions.beforeWrite(this) : "";
         if (!autoCommit) {
             begun = true;
             if (!session.inTransaction()) {
-                Transaction settings = effective();
-                if (tag.isEmpty() || settings.readOnly()) {
-                    session.begin(settings);
+                Transaction opened = settings.effective();
+                if (tag.isEmpty() || opened.readOnly()) {
+                    session.begin(opened);
                 } else {
-                    session.execute(Request.of(tag + (settings.immediate() ? "BEGIN IMMEDIATE" : "BEGIN"))
-                            .in(settings));
+                    session.execute(Request.of(tag + (opened.immediate() ? "BEGIN IMMEDIATE" : "BEGIN"))
+                            .in(opened));
                 }
             }
         }
