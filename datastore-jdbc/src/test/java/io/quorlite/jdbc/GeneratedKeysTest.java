@@ -83,6 +83,22 @@ class GeneratedKeysTest {
     }
 
     @Test
+    void tableWithoutRowidsHasNoRowidKey() throws SQLException {
+        statement.executeUpdate("INSERT INTO pair VALUES (1, 2)", Statement.RETURN_GENERATED_KEYS);
+
+        assertThat(rows(statement.getGeneratedKeys())).isEmpty();
+    }
+
+    @Test
+    void readsDateKeyInTheFormOfTheDatabase() throws SQLException {
+        statement.execute("INSERT INTO t(note) VALUES (1580702706) RETURNING note", new String[] {"note"});
+        ResultSet key = statement.getGeneratedKeys();
+        assertThat(key.next()).isTrue();
+
+        assertThatThrownBy(() -> key.getTimestamp(1)).hasMessageContaining("stores dates as text");
+    }
+
+    @Test
     void takesNamedKeysFromOwnReturningClause() throws SQLException {
         assertThat(keys(INSERT + " RETURNING id, code", "CODE")).containsExactly("c");
         assertThat(rows(statement.getResultSet())).containsExactly("7|c");

@@ -156,7 +156,7 @@ final class ReturnedKeys {
         for (@Nullable Object[] row : own.first().rows()) {
             rows.add(positions.stream().map(i -> row[i]).toArray());
         }
-        return new Rows(positions.stream().map(own.columns()::get).toList(), new Page(rows, Page.END));
+        return new Rows(positions.stream().map(own.columns()::get).toList(), new Page(rows, Page.END), own.utcDates());
     }
 
     /** Checks that NULL or -1 is the column's value, and not SQLite's placeholder for a value that it does not know. */

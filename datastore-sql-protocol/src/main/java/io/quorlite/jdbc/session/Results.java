@@ -26,8 +26,8 @@ public record Results(List<Result> all) {
      *     rows and a count
      * @param changes the number of rows that an {@code INSERT}, {@code UPDATE} or {@code DELETE} changed directly, as
      *     counted by SQLite's {@code changes()}; otherwise 0
-     * @param insertedRowid {@code last_insert_rowid()} after an {@code INSERT} or {@code REPLACE} that changed rows;
-     *     otherwise null. May also be null if {@link Request#rowids} is false
+     * @param insertedRowid {@code last_insert_rowid()} after an {@code INSERT} or {@code REPLACE} that changed rows of
+     *     a table with rowids; otherwise null. May also be null if {@link Request#rowids} is false
      */
     public record Result(
             @Nullable Rows rows, long changes, @Nullable Long insertedRowid) {}

@@ -106,6 +106,8 @@ public abstract class SessionContract {
         assertThat(one(session, "INSERT OR IGNORE INTO t VALUES (5, 1)")).isEqualTo(new Result(null, 0, null));
         assertThat(one(session, "UPDATE t SET b = 2")).isEqualTo(new Result(null, 2, null));
         assertThat(one(session, "CREATE TABLE u(a)")).isEqualTo(new Result(null, 0, null));
+        one(session, "CREATE TABLE pair(k PRIMARY KEY) WITHOUT ROWID");
+        assertThat(one(session, "INSERT INTO pair VALUES (1)")).isEqualTo(new Result(null, 1, null));
         Result returning = one(session, "DELETE FROM t RETURNING a");
         assertThat(returning.changes()).isEqualTo(2);
         assertThat(rows(returning).first().rows()).hasSize(2);

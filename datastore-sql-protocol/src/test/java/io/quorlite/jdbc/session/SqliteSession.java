@@ -271,8 +271,22 @@ final class SqliteSession implements Session {
         long changes = text.changesRows()
                 ? ((SQLiteConnection) connection).getDatabase().changes()
                 : 0;
-        results.add(new Result(given, changes, text.inserts() && changes > 0 ? lastRowid() : null));
+        results.add(new Result(given, changes, text.inserts() && changes > 0 && setsRowid(text) ? lastRowid() : null));
         return from + parameters;
+    }
+
+    /** Returns whether a statement's own program inserts into a table with rowids, or into a virtual table. */
+    private boolean setsRowid(SqlText text) throws SQLException {
+        try (PreparedStatement explain = connection.prepareStatement("EXPLAIN " + text.sql());
+                ResultSet step = explain.executeQuery()) {
+            for (int address = 0; step.next() && step.getInt("addr") == address; address++) {
+                String opcode = step.getString("opcode");
+                if (opcode.equals("VUpdate") || opcode.equals("Insert") && (step.getInt("p5") & 0x20) != 0) {
+                    return true;
+                }
+            }
+            return false;
+        }
     }
 
     private Rows rows(SqlText text, PreparedStatement statement, int rows) throws SQLException, SessionException {

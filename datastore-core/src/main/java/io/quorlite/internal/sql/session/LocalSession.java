@@ -373,7 +373,7 @@ public final class LocalSession implements Session {
                                 cursors.open(rows, pageRows, session.inTransaction()),
                                 session.hasUtcDates()),
                 done.changes(),
-                returnsRowids && text.inserts() && done.changes() > 0 ? done.lastRowid() : null);
+                returnsRowids && text.inserts() && done.setsRowid() && done.changes() > 0 ? done.lastRowid() : null);
     }
 
     @Override

@@ -439,7 +439,8 @@ public final class LeaderTransaction implements StatementExecutor {
         if (error != null) {
             throw dropGuard == null ? error.failure() : dropGuard.explain(traits, error.failure());
         }
-        return new SqlResult(resultRows.rows(), outcome.changes(), sessionState.lastRowid());
+        return new SqlResult(
+                resultRows.rows(), outcome.changes(), sessionState.lastRowid(), traits.rowid() != Rowid.STAYS);
     }
 
     private StatementOutcome run(StatementTraits traits, List<SqlValue> parameters, long nowMillis, RowSink sink)
