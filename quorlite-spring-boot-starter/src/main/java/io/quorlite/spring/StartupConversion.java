@@ -1,5 +1,6 @@
 package io.quorlite.spring;
 
+import io.quorlite.datastore.Databases;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.internal.support.Loggers;
 import io.quorlite.jdbc.DateConversion;
@@ -60,9 +61,13 @@ record StartupConversion(
             if (hasRows) {
                 requireReady(conversion.preview(database), name); // before finalizing, which rules out a rollback
             }
-            finalizeUpgrade(store, properties.readyTimeout());
-            if (hasRows) {
-                convertOnce(store, conversion, database, properties);
+            LOG.info("converting the dates of the database {}, or waiting for the instance that does", name);
+            // Concurrent attempts to finalize interrupt each other, and a wait for the write lock is limited.
+            try (FencedLock unused = Locks.of(store).lock("quorlite/spring/convert-dates/" + name, LOCK_TTL)) {
+                finalizeUpgrade(store, properties.readyTimeout());
+                if (hasRows && !isConverted(database)) {
+                    convert(store.databases(), conversion, properties);
+                }
             }
         } catch (SQLException | IOException e) {
             throw new StartFailure(PREFIX + ": " + e.getMessage(), e);
@@ -151,22 +156,15 @@ record StartupConversion(
         }
     }
 
-    /** The lock only makes the other instances wait, for longer than they could wait for the database's write lock. */
-    private void convertOnce(
-            Datastore store, DateConversion conversion, DataSource database, QuorliteProperties properties)
-            throws InterruptedException, SQLException, IOException {
+    private void convert(Databases databases, DateConversion conversion, QuorliteProperties properties)
+            throws SQLException, IOException {
         String name = properties.database();
-        LOG.info("converting the dates of the database {}, or waiting for the instance that does", name);
-        try (FencedLock unused = Locks.of(store).lock("quorlite/spring/convert-dates/" + name, LOCK_TTL)) {
-            if (!isConverted(database)) {
-                Path directory = Path.of(undoDirectory.isBlank() ? properties.directory() : undoDirectory);
-                DateReport report = conversion.convert(
-                        database, directory, file -> store.databases().export(name, file));
-                LOG.info("converted the dates of the database {}:\n{}", name, report);
-                if (report.undoFile() != null) {
-                    LOG.info("the undo copy is {}; delete it after you have checked the dates", report.undoFile());
-                }
-            }
+        Path directory = Path.of(undoDirectory.isBlank() ? properties.directory() : undoDirectory);
+        DateReport report =
+                conversion.convert(databases.dataSource(name), directory, file -> databases.export(name, file));
+        LOG.info("converted the dates of the database {}:\n{}", name, report);
+        if (report.undoFile() != null) {
+            LOG.info("the undo copy is {}; delete it after you have checked the dates", report.undoFile());
         }
     }
 }
