@@ -34,7 +34,11 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.data.jdbc.core.JdbcAggregateTemplate;
+import org.springframework.data.jdbc.repository.config.AbstractJdbcConfiguration;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
 
 /** Tests the Hibernate dialect with the server's functions, in New York and with a JDBC time zone in Tokyo. */
 @Full
@@ -310,6 +314,25 @@ class DialectTest {
         for (DataSource database : new DataSource[] {old, store.databases().dataSource("old")}) {
             assertThatThrownBy(() -> start(database, Item.class, "none")).hasStackTraceContaining("convert-dates");
             start(database, Rate.class, "update").close();
+        }
+    }
+
+    record Visit(@org.springframework.data.annotation.Id int id, Instant at) {}
+
+    @Test
+    void springDataJdbcFailsAtTheFirstOldDate() {
+        DataSource old = new QuorliteDataSource(store.databases().source("visits"), Map.of("date_class", "integer"));
+        new JdbcTemplate(old).execute("CREATE TABLE visit(id, at); INSERT INTO visit VALUES (1, 1580513415000)");
+        try (var beans = new AnnotationConfigApplicationContext()) {
+            beans.registerBean(NamedParameterJdbcTemplate.class, () -> new NamedParameterJdbcTemplate(old));
+            beans.register(AbstractJdbcConfiguration.class);
+            beans.refresh();
+            JdbcAggregateTemplate visits = beans.getBean(JdbcAggregateTemplate.class);
+
+            assertThat(visits.count(Visit.class)).isOne();
+            assertThatThrownBy(() -> visits.findById(1, Visit.class)).hasStackTraceContaining("convert-dates");
+            assertThatThrownBy(() -> visits.insert(new Visit(2, Instant.EPOCH)))
+                    .hasStackTraceContaining("convert-dates");
         }
     }
 }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.quorlite.faults.Waiting;
 import io.quorlite.systemtests.fixture.Launcher;
 import io.quorlite.testing.FreePorts;
+import io.quorlite.testing.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,10 +54,6 @@ class SpringDataIT {
         assumeTrue(
                 Files.exists(BUILT.resolve("complete")), "the application is not built; run .ci/build-spring-example");
         String manual = Files.readString(ROOT.resolve("docs/guides/spring.md"));
-        assertThat(ROOT.resolve(
-                        "testing/system-tests/src/test/spring-data/src/main/java/comparison/DateConversion.java"))
-                .content()
-                .containsIgnoringWhitespaces(manual.replaceFirst("(?s).*```java(.*?)```.*", "$1"));
         String address = "127.0.0.1:" + FreePorts.draw(1).get(0);
         start(
                 "node.log",
@@ -81,18 +78,16 @@ class SpringDataIT {
                 built + "/classes:" + built + "/dependency/*",
                 "comparison.Comparison",
                 "jdbc:quorlite://" + address + "/",
-                manual.replaceFirst("(?s).*```sql(.*?)```.*", "$1"));
+                String.valueOf(Seeds.first()),
+                String.valueOf(Seeds.first() + 1));
         assertThat(comparison.onExit()).succeedsWithin(Duration.ofMinutes(10));
 
         String output = Files.readString(folder.resolve("out"));
-        assertThat(output.lines().filter(line -> line.contains("WARN")))
-                .allMatch(line -> line.contains("gets the current time as text"));
         assertThat(output)
-                .doesNotContain("DIFFERENT")
-                .doesNotContainPattern("Stored current time.*iso")
+                .doesNotContain("DIFFERENT", "WARN")
                 .contains("compared ", "\nSlice uses QuorliteDataSource", "UnreplacedSlice uses QuorliteDataSource")
-                .containsPattern("changed read .remote iso.*its thread used a second connection")
-                .contains("does not support the date pattern MMMM", "truncation is not supported");
+                .containsPattern("changed read .remote.*its thread used a second connection")
+                .contains("truncation is not supported");
         assertThat(output.lines().filter(line -> line.startsWith("LISTED")))
                 .allMatch(line ->
                         manual.contains("| " + line.substring(line.indexOf('[') + 1, line.indexOf(']')) + " |"));

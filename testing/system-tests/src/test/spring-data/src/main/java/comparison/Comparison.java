@@ -1,14 +1,9 @@
 package comparison;
 
+import io.quorlite.testkit.sql.orm.values.ValueProperty;
 import java.io.IOException;
-import java.sql.Connection;
-import java.sql.DriverManager;
-import java.sql.JDBCType;
-import java.sql.SQLException;
-import java.util.Calendar;
 import java.util.List;
 import java.util.Map;
-import java.util.TimeZone;
 import javax.sql.DataSource;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
@@ -18,12 +13,12 @@ import org.springframework.test.context.TestContextManager;
 
 /**
  * Prints each result in which Quorlite differs from H2. The arguments are a node's JDBC URL without the database, and
- * the manual's statement for text dates.
+ * the seeds of {@link ValueProperty}.
  */
 @SpringBootApplication
 public class Comparison {
 
-    public static void main(String[] arguments) throws IOException, SQLException {
+    public static void main(String[] arguments) throws IOException, IllegalAccessException {
         Map<String, String> expected = observe("--quorlite.enabled=false");
         expected.forEach((name, result) -> {
             if (result.startsWith("error") && !name.startsWith("[")
@@ -31,21 +26,22 @@ public class Comparison {
                 System.out.println("DIFFERENT from the test's intent: " + name + ": " + result);
             }
         });
-        for (String option : List.of(
-                "date_class=iso",
-                "date_class=integer",
-                "date_class=real",
-                "date_class=text",
-                "date_precision=seconds")) {
-            compare(
-                    "embedded " + option,
-                    expected,
-                    observe("--quorlite.temporary=true", "--quorlite.options." + option));
+        compare("embedded", expected, observe("--quorlite.temporary=true"));
+        compare(
+                "embedded with a JDBC time zone",
+                expected,
+                observe("--quorlite.temporary=true", "--spring.jpa.properties.hibernate.jdbc.time_zone=Asia/Tokyo"));
+        String url = arguments[0] + "d" + System.currentTimeMillis() + "?connectTimeout=60&create=true";
+        String[] remote = {
+            "--quorlite.enabled=false",
+            "--spring.datasource.url=" + url + "&transactionMode=immediate",
+            "--spring.datasource.driver-class-name=io.quorlite.jdbc.QuorliteDriver"
+        };
+        compare("remote", expected, observe(remote));
+        for (String seed : List.of(arguments).subList(1, arguments.length)) {
+            checkValues(Long.parseLong(seed), "--quorlite.temporary=true");
+            checkValues(Long.parseLong(seed), remote);
         }
-        String url = arguments[0] + "d" + System.currentTimeMillis();
-        compare("remote iso", expected, observe(remote(url + "iso", "iso", "update")));
-        compare("remote integer", expected, observe(remote(url, "integer", "update")));
-        convert(url, arguments[1], expected);
         for (Class<?> test : List.of(Slice.class, UnreplacedSlice.class)) {
             var beans = new TestContextManager(test).getTestContext().getApplicationContext();
             System.out.println(test.getSimpleName() + " uses "
@@ -54,51 +50,11 @@ public class Comparison {
         System.out.println("compared " + expected.size() + " results");
     }
 
-    /** Converts the integer dates, and reads them in another zone. */
-    private static void convert(String url, String script, Map<String, String> expected)
-            throws IOException, SQLException {
-        try (Connection iso = DriverManager.getConnection(url + "?connectTimeout=60&date_class=iso")) {
-            iso.createStatement().execute("UPDATE item SET starts = datetime(starts / 1000, 'unixepoch') WHERE id = 1");
-            for (String column : List.of("starts", "touched", "touched_here")) {
-                iso.createStatement().execute(script.replace("created", column));
-            }
-            Calendar local = Calendar.getInstance();
-            Calendar utc = Calendar.getInstance(TimeZone.getTimeZone("UTC"));
-            DateConversion.convert(iso, "item", "born", JDBCType.DATE, local);
-            DateConversion.convert(iso, "item", "opens", JDBCType.TIME, local);
-            DateConversion.convert(iso, "item", "shifted_time", JDBCType.TIME, local);
-            for (String column : List.of("expires", "touched", "shifted", "zoned")) {
-                DateConversion.convert(iso, "item", column, JDBCType.TIMESTAMP, utc);
-            }
-            for (String column : List.of("starts", "touched_here", "legacy", "calendar")) {
-                DateConversion.convert(iso, "item", column, JDBCType.TIMESTAMP, local);
-            }
+    private static void checkValues(long seed, String... properties) throws IllegalAccessException {
+        try (var beans = SpringApplication.run(Comparison.class, properties)) {
+            ValueProperty.check(beans.getBean(DataSource.class), seed)
+                    .forEach(violation -> System.out.println("DIFFERENT " + violation));
         }
-        TimeZone.setDefault(TimeZone.getTimeZone("Pacific/Honolulu"));
-        try (var beans = SpringApplication.run(Comparison.class, remote(url, "iso", "validate"))) {
-            for (String name : List.of(
-                    "born",
-                    "opens",
-                    "starts",
-                    "expires",
-                    "zoned",
-                    "shiftedTime",
-                    "legacy",
-                    "where born = :date",
-                    "where opens = {t '23:30:15'}",
-                    "where starts = born")) {
-                compare("converted", expected, Map.of(name, Observations.show(new Observations(beans).query(name))));
-            }
-        }
-    }
-
-    private static String[] remote(String url, String dateClass, String schema) {
-        return new String[] {
-            "--quorlite.temporary=true",
-            "--spring.jpa.hibernate.ddl-auto=" + schema,
-            "--spring.datasource.url=" + url + "?create=true&connectTimeout=60&transactionMode=immediate&date_class=" + dateClass,
-            "--spring.datasource.driver-class-name=io.quorlite.jdbc.QuorliteDriver"
-        };
     }
 
     private static Map<String, String> observe(String... properties) throws IOException {

@@ -25,8 +25,19 @@ interface Notes extends ListCrudRepository<Notes.Note, Long> {
             LocalDateTime edited,
             Instant seen,
             UUID uuid,
-            BigDecimal cost) {}
+            BigDecimal cost,
+            String title) {}
 
     @Lock(LockMode.PESSIMISTIC_WRITE)
     List<Note> findByDueOrderById(LocalDate due, Pageable page);
+
+    List<Note> findByTitleStartingWithOrderById(String prefix, Pageable page);
+
+    List<Note> findByTitleContainingIgnoreCaseOrderById(String part);
+
+    List<Note> findByTitleIgnoreCaseOrderById(String title);
+
+    long countByTitleNotLike(String pattern);
+
+    boolean existsByCostGreaterThan(BigDecimal limit);
 }

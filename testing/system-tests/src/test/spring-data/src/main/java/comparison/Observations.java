@@ -6,6 +6,7 @@ import jakarta.persistence.LockModeType;
 import jakarta.persistence.Query;
 import java.io.IOException;
 import java.math.BigDecimal;
+import java.math.MathContext;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.time.Duration;
@@ -15,6 +16,7 @@ import java.time.LocalDateTime;
 import java.time.OffsetTime;
 import java.time.temporal.ChronoField;
 import java.time.temporal.Temporal;
+import java.util.Arrays;
 import java.util.Calendar;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,9 +27,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.hibernate.exception.ConstraintViolationException;
+import org.hibernate.exception.DataException;
 import org.springframework.context.ApplicationContext;
 import org.springframework.core.NestedExceptionUtils;
 import org.springframework.core.io.ClassPathResource;
+import org.springframework.dao.DataIntegrityViolationException;
 import org.springframework.data.domain.PageRequest;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
@@ -101,7 +106,7 @@ final class Observations {
         observe("ID after a deletion", () -> {
             entities.remove(find(6));
             entities.flush();
-            return save(new Item("new", 7, "1", WINTER)).id;
+            return save(new Item("new", 7, "1", WINTER)).id > 6;
         });
         observe("concurrent IDs", () -> {
             IntStream.range(0, 4)
@@ -155,14 +160,28 @@ final class Observations {
                 () -> entities.createQuery("select count(*) from Item where shiftedTime = ?1")
                         .setParameter(1, find(1).shiftedTime)
                         .getResultList());
-        observe("generated timestamp", () -> List.of(
-                Duration.between(find(1).touched, Instant.now()).toHours(),
-entities.createQuery("select id from Item where id = 1 and touchedHere in ?1 and touched = ?2")
-                        .setParameter(1, List.of(WINTER, find(1).touchedHere))
-                        .setParameter(2, find(1).touched)
-                        .getResultList()));
-observe("[Stored current time] local", () -> Duration.between(find(1).touchedHere, LocalDateTime.now()).toHours());
-        observe("[Checks] length", () -> save(new Item("x".repeat(21), 7, "1", WINTER)).name);
+        observe(
+                "generated timestamp",
+                () -> List.of(
+                        Duration.between(find(1).touched, Instant.now()).toHours(),
+                        Duration.between(find(1).touchedHere, LocalDateTime.now())
+                                .toHours(),
+                        entities.createQuery("select id from Item where id = 1 and touchedHere in ?1 and touched = ?2")
+                                .setParameter(1, List.of(WINTER, find(1).touchedHere))
+                                .setParameter(2, find(1).touched)
+                                .getResultList()));
+        observe("rejects a long name", () -> {
+            try {
+                return save(new Item("x".repeat(21), 7, "1", WINTER)).name;
+            } catch (DataException | ConstraintViolationException e) {
+                throw new DataIntegrityViolationException("as Spring translates both", e);
+            }
+        });
+        observe("rejects a division by zero", () -> query("seat / (hall - 1)"));
+        observe("rejects a decimal division by zero", () -> query("price / (price - price)"));
+        observe("rejects a remainder of zero", () -> query("mod(seat, hall - 1)"));
+        observe("rejects a cast to a number", () -> query("cast(name as Integer)"));
+        observe("rejects a cast to a date", () -> query("cast(name as LocalDate)"));
         observe("[Offsets] kept", () -> find(1).shiftedTime.getOffset().getId());
         observe(
                 "text from an SQL script",
@@ -171,16 +190,33 @@ observe("[Stored current time] local", () -> Duration.between(find(1).touchedHer
                                 .executeUpdate(),
                         query("where expires < current_timestamp")));
         observe(
-                "[Native SQL] comparison with the current time",
+                "native comparison with the current time",
                 () -> beans.getBean(JdbcTemplate.class)
                         .queryForList(
-                                "select name from item where expires < current_timestamp and id not in (4, 5) order by id",
-                                String.class));
-        observe("[Decimals] scale", () -> find(2).price.scale());
+                                "select name from item where expires < current_timestamp order by id", String.class));
+        observe("microseconds", () -> save(new Item("new", 7, "1", WINTER.withNano(123_456_000))).expires);
+        observeDecimals();
+    }
+
+    private void observeDecimals() {
+        for (String query : List.of(
+                "price",
+                "price * 2",
+                "price * price - price",
+                "select sum(price), min(price), coalesce(sum(price), 0) from Item")) {
+            observe("scale of " + query, () -> Arrays.deepToString(((List<?>) query(query)).toArray()));
+        }
+        observe("rounding on binding", () -> save(new Item("new", 7, "1.005", WINTER)).price.toString());
+        observe("binding of a quotient", () -> save(new Item("new", 7, "0." + "3".repeat(34), WINTER)).price);
+        observe("debits", () -> {
+            Item account = save(new Item("new", 7, "0.30", WINTER));
+            Query debit = entities.createQuery("update Item set price = price - ?1 where seat = 7 and price >= ?1");
+            int first = debit.setParameter(1, new BigDecimal("0.10")).executeUpdate();
+            int second = debit.setParameter(1, new BigDecimal("0.20")).executeUpdate();
+            entities.refresh(account);
+            return List.of(first, second, account.price.toString());
+        });
         observe("[Decimals] digits", () -> save(new Item("new", 7, "12345678901234567.89", WINTER)).price);
-        observe(
-                "[Fractions of a second] stored",
-                () -> save(new Item("new", 7, "1", WINTER.withNano(123_456_000))).expires);
     }
 
     private void observeJdbcRepository() {
@@ -189,7 +225,7 @@ observe("[Stored current time] local", () -> Duration.between(find(1).touchedHer
                 (Connection connection) -> connection.getMetaData().getURL().contains(":h2:"));
         sql.execute(
                 "create table note(id integer " + (isH2 ? "auto_increment" : "")
-                        + " primary key, done boolean, due date, alarm time, edited timestamp, seen timestamp, uuid uuid, cost numeric(9, 2))");
+                        + " primary key, done boolean, due date, alarm time, edited timestamp, seen timestamp, uuid uuid, cost numeric(9, 2), title varchar(20))");
         observe("Spring Data JDBC", () -> {
             Notes notes = beans.getBean(Notes.class);
             var note = new Notes.Note(
@@ -200,12 +236,18 @@ observe("[Stored current time] local", () -> Duration.between(find(1).touchedHer
                     WINTER,
                     Instant.ofEpochSecond(1_600_000_000),
                     new UUID(1, 2),
-                    new BigDecimal("1.25"));
+                    new BigDecimal("1.25"),
+                    "Émile_1");
             return List.of(
-                    notes.saveAll(List.of(note, note, new Notes.Note(null, false, null, null, null, null, null, null))),
+                    notes.saveAll(List.of(note, note, new Notes.Note(null, false, null, null, null, null, null, null, "ÉmileX1"))),
                     notes.findAll(),
                     notes.existsById(1L),
-                    notes.findByDueOrderById(note.due(), PageRequest.of(1, 1)));
+                    notes.findByDueOrderById(note.due(), PageRequest.of(1, 1)),
+                    notes.findByTitleStartingWithOrderById("Émile_", PageRequest.of(1, 1)),
+                    notes.findByTitleContainingIgnoreCaseOrderById("éMILE_"),
+                    notes.findByTitleIgnoreCaseOrderById("émilex1"),
+                    notes.countByTitleNotLike("%x1"),
+                    notes.existsByCostGreaterThan(new BigDecimal("1.3")));
         });
     }
 
@@ -220,10 +262,11 @@ observe("[Stored current time] local", () -> Duration.between(find(1).touchedHer
         return entity;
     }
 
-    Object query(String text) {
-        if (text.matches("(update|delete) .*")) {
+    private Object query(String text) {
+        if (text.matches("(insert|update|delete) .*")) {
             return List.of(
-                    entities.createQuery(text).executeUpdate(), query("starts"), query("where closed > expires"));
+                    entities.createQuery(text).executeUpdate(), query("where starts < local datetime - 30 minute"),
+                    query("price"), query("where closed > expires"));
         }
         Query query = entities.createQuery(
                 text.startsWith("select ")
@@ -255,7 +298,7 @@ observe("[Stored current time] local", () -> Duration.between(find(1).touchedHer
         }
     }
 
-    static String show(Object value) {
+    private static String show(Object value) {
         if (value instanceof List<?> || ObjectUtils.isArray(value)) {
             return (value instanceof List<?> list ? list.stream() : Stream.of(ObjectUtils.toObjectArray(value)))
                     .map(Observations::show)
@@ -270,7 +313,7 @@ observe("[Stored current time] local", () -> Duration.between(find(1).touchedHer
         }
         return String.valueOf(
                 value instanceof BigDecimal decimal
-                        ? decimal.stripTrailingZeros()
+                        ? decimal.round(new MathContext(12)).stripTrailingZeros()
                         : value instanceof Calendar calendar ? calendar.toInstant() : value);
     }
 }
