@@ -17,6 +17,11 @@ final class ScalarFunctions {
     private static final Map<String, String> PATTERNS = Map.of(
             "upper/1", "quorlite_upper(?1)",
             "lower/1", "quorlite_lower(?1)",
+            "right/2", "substr(?1,-(?2),?2)",
+            "lpad/2", "substr(padl(?1,?2),1,?2)",
+            "rpad/2", "substr(padr(?1,?2),1,?2)",
+            "lpad/3", "substr(substr(replicate(?3,?2),1,(?2)-length(?1))||?1,1,?2)",
+            "rpad/3", "substr(?1||replicate(?3,?2),1,?2)",
             "mod/2", "((?1)%quorlite_divisor(?2))",
             "locate/3", "(instr(substr(?2,?3),?1)+sign(instr(substr(?2,?3),?1))*((?3)-1))",
             // SQLite ignores a negative number of digits.

@@ -269,6 +269,9 @@ class DialectTest {
                 name ilike 'éMILE%' and name not ilike 'emile%'
                 name like 'a!' escape '!' -> 22025
                 upper(lower(name)) -> ÉMILE_*
+                right(name, 0) = '' and right(name, 2) = '_*' and right(name, 9) = name
+                concat(lpad(name, 2), rpad(name, 2), lpad(name, 2, 'x'), rpad(name, 2, 'x')) -> ÉmÉmÉmÉm
+                concat(lpad(name, 8), rpad(name, 8), lpad(name, 8, 'x'), rpad(name, 8, 'x')) ->  Émile_*Émile_* xÉmile_*Émile_*x
                 lower(name) -> émile_*""");
     }
 
