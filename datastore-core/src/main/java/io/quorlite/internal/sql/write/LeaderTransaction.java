@@ -65,6 +65,7 @@ public final class LeaderTransaction implements StatementExecutor {
     private final OpenCommitGroup group;
     private final TransactionTranscript transcript;
     private final ForeignKeySwitch foreignKeys;
+    private final LiquibaseGuard liquibaseGuard;
 
     private DateRecording dates;
     private Mode mode = Mode.FIRST_RUN;
@@ -86,6 +87,7 @@ public final class LeaderTransaction implements StatementExecutor {
         this.group = group;
         this.transcript = transcript;
         this.foreignKeys = new ForeignKeySwitch(writer, group, transcript.guardsDrops());
+        this.liquibaseGuard = new LiquibaseGuard(writer);
         this.sessionState = transcript.sessionState();
         this.dates = newDateRecording();
     }
@@ -104,6 +106,7 @@ public final class LeaderTransaction implements StatementExecutor {
         dropGuard = transcript.guardsDrops() && group.enforcesForeignKeys() ? new DropGuard(writer) : null;
         foreignKeys.reset();
         dates = newDateRecording();
+        liquibaseGuard.reset();
         statistics = null;
         sessionState = transcript.sessionState();
         writes = 0;
@@ -231,6 +234,7 @@ public final class LeaderTransaction implements StatementExecutor {
             statistics = new StatisticsChange(writer);
         }
         foreignKeys.beforeChange(traits);
+        liquibaseGuard.beforeChange(traits);
         if (!group.enforcesForeignKeys()) {
             dropGuard = null;
         }
@@ -281,8 +285,9 @@ public final class LeaderTransaction implements StatementExecutor {
      * later transaction or the group's commit would affect other clients too. Checks the schema if the client has
      * edited it directly, and records the form of a new database's dates.
      *
-     * @throws SqlFailure if writing the buffered rows or the schema check fails, or if the {@link DropGuard} or
-     *     {@link ForeignKeySwitch} rejects the commit; the caller must roll this transaction back
+     * @throws SqlFailure if writing the buffered rows or the schema check fails, or if the {@link DropGuard},
+     *     {@link LiquibaseGuard} or {@link ForeignKeySwitch} rejects the commit; the caller must roll this transaction
+     *     back
      */
     void flush() throws SqlFailure {
         try {
@@ -290,6 +295,7 @@ public final class LeaderTransaction implements StatementExecutor {
                 dropGuard.beforeCommit();
             }
             foreignKeys.requireValidKeys(this);
+            liquibaseGuard.beforeCommit();
             if (wroteVirtualTable && changed) {
                 change(FLUSH, List.of(), group.timeMillis());
             }
