@@ -110,7 +110,9 @@ public final class QuorliteAutoConfiguration {
                 "org.springframework.boot.jdbc.autoconfigure.JdbcConnectionDetails"
             })
     QuorliteDataSource dataSource(QuorliteNode node, QuorliteProperties properties, Environment environment) {
-        return properties.dataSource(node, new DataSourceSettings(environment));
+        QuorliteDataSource source = properties.dataSource(node, new DataSourceSettings(environment));
+        DateFormCheck.require(source);
+        return source;
     }
 
     @Bean

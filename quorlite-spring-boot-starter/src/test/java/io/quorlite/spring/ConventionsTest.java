@@ -97,12 +97,8 @@ class ConventionsTest {
         Set<Path> earlier = temporaryDirectories();
         Set<Path> created;
         try (var first = start(production, "temporary=true", "settings.backup.continuous.target=" + folder);
-                var second = start(
-                        production,
-                        "temporary=true",
-                        "transaction-mode=deferred",
-                        "spring.datasource.url=",
-                        "options.date-class=iso");
+                var second =
+                        start(production, "temporary=true", "transaction-mode=deferred", "spring.datasource.url=");
                 Connection sql = second.getBean(DataSource.class).getConnection()) {
             createTable(first.getBean(DataSource.class));
             createTable(second.getBean(DataSource.class));

@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorlite.jdbc.QuorliteDataSource;
+import io.quorlite.jdbc.internal.SessionConnection;
 import io.quorlite.node.QuorliteNode;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Timestamp;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -179,6 +181,36 @@ class DataSourceSettingsTest {
         assertThatThrownBy(() -> dataSource(
                         "hikari.data-source-properties.foreign_keys=on", "quorlite.options.foreign-keys=off"))
                 .hasMessageContaining("contradicts");
+    }
+
+    @Test
+    void databaseWithOldDatesNeedsItsDateClassAtTheStart() {
+        String database = "quorlite.database=old";
+        String integer = "quorlite.options.date-class=integer";
+        new JdbcTemplate(dataSource(database, integer)).execute("CREATE TABLE t(at); INSERT INTO t VALUES (1000)");
+
+        assertThatThrownBy(() -> dataSource(database))
+                .satisfies(failure -> assertThat(
+                                new StartFailure.Report().analyze(failure).getDescription())
+                        .contains("cannot bind a date", "quorlite.convert-dates", "quorlite.options.date_class"));
+        assertThat(new JdbcTemplate(dataSource(database, integer))
+                        .queryForObject("SELECT count(*) FROM t WHERE at = ?", Integer.class, new Timestamp(1000)))
+                .isOne();
+        assertThatThrownBy(() -> dataSource(integer)).hasMessageContaining("Remove the options date_class");
+    }
+
+    @Test
+    void reportsTheDateErrorOfADialectButNotOfAnotherDatabase() throws SQLException {
+        try (Connection connection = dataSource("quorlite.database=iso", "quorlite.options.date_class=iso")
+                .getConnection()) {
+            assertThatThrownBy(connection.unwrap(SessionConnection.class)::requireUtcDates)
+                    .satisfies(failure -> assertThat(new DateFormCheck()
+                                    .analyze(new IllegalStateException(failure))
+                                    .getDescription())
+                            .contains("quorlite.convert-dates"));
+        }
+        assertThat(new DateFormCheck().analyze(new SQLException("object not in prerequisite state", "55000")))
+                .isNull();
     }
 
     @Test
