@@ -129,6 +129,7 @@
       <dependency><groupId>org.springframework</groupId><artifactId>spring-jdbc</artifactId><version>7.1.0</version></dependency>
       <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-flyway</artifactId><version>${spring-boot.version}</version></dependency>
       <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-autoconfigure</artifactId><version>${spring-boot.version}</version></dependency>
+      <dependency><groupId>org.mybatis</groupId><artifactId>mybatis</artifactId><version>3.5.19</version></dependency>
       <dependency><groupId>org.jooq</groupId><artifactId>jooq</artifactId><version>3.19.40</version></dependency>  <!-- later versions need Java 21 -->
       <dependency><groupId>org.flywaydb</groupId><artifactId>flyway-core</artifactId><version>13.13.0</version></dependency>
       <dependency><groupId>org.liquibase</groupId><artifactId>liquibase-core</artifactId><version>4.33.0</version></dependency> <!-- the last under an open-source licence -->

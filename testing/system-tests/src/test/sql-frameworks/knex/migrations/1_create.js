@@ -5,6 +5,8 @@ export async function up(knex) {
     table.text("name").notNullable();
     table.text("email");
     table.text("nickname");
+    table.text("code").unique();
+    table.check("length(code) = 4");
   });
   await knex.schema.createTable("purchase", (table) => {
     table.increments();

@@ -5,8 +5,13 @@ class Migration(migrations.Migration):
     operations = (
         migrations.CreateModel(
             "Account",
-            [("id", models.AutoField(primary_key=True)), ("name", models.TextField()), ("email", models.TextField(null=True))],
-            {"db_table": "account"},
+            [
+                ("id", models.AutoField(primary_key=True)),
+                ("name", models.TextField()),
+                ("email", models.TextField(null=True)),
+                ("code", models.TextField(null=True, unique=True)),
+            ],
+            {"db_table": "account", "constraints": [models.CheckConstraint(condition=~models.Q(code="x"), name="valid_code")]},
         ),
         # Django 5 cannot declare ON DELETE CASCADE in the database.
         migrations.RunSQL(

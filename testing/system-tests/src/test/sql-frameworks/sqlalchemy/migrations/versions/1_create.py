@@ -1,5 +1,5 @@
 from alembic import op
-from sqlalchemy import Column, ForeignKey, Integer, Text
+from sqlalchemy import CheckConstraint, Column, ForeignKey, Integer, Text
 
 revision = "1"
 down_revision = None
@@ -11,6 +11,8 @@ def upgrade() -> None:
         Column("id", Integer, primary_key=True),
         Column("name", Text, nullable=False),
         Column("email", Text),
+        Column("code", Text, unique=True),
+        CheckConstraint("length(code) = 4"),
     )
     op.create_table(
         "purchase",

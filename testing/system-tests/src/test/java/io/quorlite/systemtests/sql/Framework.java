@@ -8,7 +8,7 @@ import java.nio.file.Path;
 /**
  * The shell commands of an application that {@code .ci/install-sql-frameworks} has built. Each application has the
  * tables {@code account} and {@code purchase}, and two migrations: the first creates the tables, and the second, from
- * the manual, rebuilds {@code account}.
+ * the manual, rebuilds {@code account}, which has a unique column, a check and a trigger.
  */
 enum Framework {
     SPRING_FLYWAY(

@@ -85,8 +85,12 @@ class SqlFrameworksIT {
         // A rebuild adds a new row to the schema, whereas ALTER TABLE changes the existing row.
         String schemaRow = "SELECT rowid FROM sqlite_schema WHERE name = 'account'";
         String original = query(schemaRow);
+        query(
+                "CREATE TRIGGER keep_code BEFORE UPDATE OF code ON account BEGIN SELECT RAISE(ABORT, 'the code is final'); END");
+        assertConstraintsAndTrigger();
         start(framework.migrate).awaitSuccess();
         assertThat(query(schemaRow)).as("the schema row of the rebuilt table").isNotEqualTo(original);
+        assertConstraintsAndTrigger();
         assertAccounts("ann", "bob", "cy");
         shop.ok("delete ann");
         assertAccounts("bob", "cy");
@@ -250,6 +254,19 @@ class SqlFrameworksIT {
                 .containsExactlyInAnyOrderElementsOf(
                         Stream.of(names).map(name -> name + " 2").toList());
         assertThat(query("SELECT count(*) FROM purchase")).isEqualTo(String.valueOf(2 * names.length));
+    }
+
+    private void assertConstraintsAndTrigger() throws Exception {
+        String insert = "INSERT INTO account(name, email, code) VALUES ";
+        List<String> errors = new ArrayList<>();
+        for (String sql : List.of(
+                insert + "('a', 'a', 'same'), ('b', 'b', 'same')",
+                insert + "('a', 'a', 'x')",
+                "UPDATE account SET code = NULL")) {
+            errors.add(node.run("sql", "shop", "-c", sql).all());
+        }
+        assertThat(String.join("\n", errors))
+                .contains("UNIQUE constraint failed", "CHECK constraint failed", "the code is final");
     }
 
     private String query(String sql) throws Exception {

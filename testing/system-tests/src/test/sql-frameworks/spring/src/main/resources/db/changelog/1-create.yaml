@@ -3,12 +3,8 @@ databaseChangeLog:
       id: create
       author: shop
       changes:
-        - createTable:
-            tableName: account
-            columns:
-              - column: {name: id, type: integer, autoIncrement: true, constraints: {primaryKey: true}}
-              - column: {name: name, type: text, constraints: {nullable: false}}
-              - column: {name: email, type: text}
+        # createTable cannot declare a check.
+        - sql: CREATE TABLE account (id INTEGER PRIMARY KEY, name TEXT NOT NULL, email TEXT, code TEXT UNIQUE, CHECK (length(code) = 4))
         - createTable:
             tableName: purchase
             columns:

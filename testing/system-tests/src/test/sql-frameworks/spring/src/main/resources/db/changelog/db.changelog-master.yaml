@@ -1,3 +1,3 @@
 databaseChangeLog:
   - include: {file: db/changelog/1-create.yaml}
-  - include: {file: db/changelog/2-add-phone.yaml}
+  - include: {file: db/changelog/2-change-account.yaml}
