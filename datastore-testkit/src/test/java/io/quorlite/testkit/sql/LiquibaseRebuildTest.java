@@ -24,6 +24,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /** Tests that a change for which Liquibase rebuilds a table keeps the table's constraints and triggers, or fails. */
@@ -84,6 +85,22 @@ class LiquibaseRebuildTest {
                         "sql: PRAGMA quorlite_foreign_keys = OFF", ADD, "sql: PRAGMA quorlite_foreign_keys = ON"))
                 .hasMessageContaining("would lose these parts of the definition: " + lost);
         assertThat(definition()).isEqualTo(before);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "dropColumn: {tableName: t, columnName: b}",
+                "addPrimaryKey: {tableName: t, columnNames: b}",
+                "addUniqueConstraint: {tableName: t, columnNames: b}",
+                "addNotNullConstraint: {tableName: t, columnName: b, columnDataType: int}",
+                "addForeignKeyConstraint: {constraintName: k, baseTableName: t, baseColumnNames: b,"
+                        + " referencedTableName: t, referencedColumnNames: a}"
+            })
+    void otherChangeFailsInsteadOfLosingOrSkippingSomething(String change) {
+        sql.execute("CREATE TABLE t(a INT UNIQUE, b INT)");
+        assertThatThrownBy(() -> migrate(change)).hasMessageMatching("(?s).*(would lose|not supported).*");
+        assertThat(definition()).containsExactly("CREATE TABLE t(a INT UNIQUE, b INT)", null);
     }
 
     @Test
