@@ -5,6 +5,7 @@ import io.quorlite.jdbc.internal.value.JavaTypes;
 import io.quorlite.jdbc.internal.value.SqlExceptions;
 import io.quorlite.jdbc.session.Column;
 import io.quorlite.jdbc.session.Condition;
+import java.math.BigDecimal;
 import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
 import java.sql.Types;
@@ -91,7 +92,9 @@ final class ColumnsMetaData implements ResultSetMetaData {
     /** Returns the class of the value that {@code getObject()} returns for the current row. */
     @Override
     public String getColumnClassName(int number) throws SQLException {
-        column(number);
+        if (ColumnTypes.decimalScale(column(number).declaredType()) > 0 && JavaTypes.isFinite(value(number))) {
+            return BigDecimal.class.getName();
+        }
         Object object = JavaTypes.object(value(number));
         return object == null ? Object.class.getName() : object.getClass().getName();
     }

@@ -19,9 +19,6 @@ import org.jspecify.annotations.Nullable;
 
 /** A forward-only result set that fetches its rows page by page. {@link Getters} converts the values to Java types. */
 final class PagedResultSet implements Getters, GettersByLabel, ReadOnlyRows {
-    /** The limit on a declared scale. SQLite accepts any number there, and padding takes memory. */
-    private static final int SCALE_MAX = 1_000;
-
     private final @Nullable SessionStatement statement;
     private final List<Column> columns;
     private final RowCursor rows;
@@ -50,7 +47,7 @@ final class PagedResultSet implements Getters, GettersByLabel, ReadOnlyRows {
 
     @Override
     public int declaredScale(int column) {
-        return Math.min(ColumnTypes.argument(columns.get(column - 1).declaredType(), 1), SCALE_MAX);
+        return ColumnTypes.decimalScale(columns.get(column - 1).declaredType());
     }
 
     @Override
@@ -73,7 +70,12 @@ final class PagedResultSet implements Getters, GettersByLabel, ReadOnlyRows {
 
     @Override
     public @Nullable Object getObject(int column) throws SQLException {
-        return JavaTypes.object(value(column));
+        Object value = value(column);
+        boolean isShell =
+                statement != null && statement.transactionState.dates().equals(ConnectionDates.NONE);
+        return JavaTypes.isFinite(value) && declaredScale(column) > 0 && !isShell
+                ? getBigDecimal(column)
+                : JavaTypes.object(value);
     }
 
     @Override

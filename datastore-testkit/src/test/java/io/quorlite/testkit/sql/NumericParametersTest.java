@@ -203,6 +203,7 @@ class NumericParametersTest {
             ResultSet row = connection.createStatement().executeQuery("SELECT v FROM t");
             assertThat(row.next()).isTrue();
             assertThat(row.getBigDecimal(1)).hasToString(value);
+            assertThat(row.getObject(1)).isEqualTo(new BigDecimal(value));
         }
     }
 }

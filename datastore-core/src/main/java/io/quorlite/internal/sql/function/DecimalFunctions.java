@@ -42,6 +42,9 @@ final class DecimalFunctions {
             divisor(decimal(call, 0));
             return call.argument(0);
         });
+        add(connection, "undefined", 3, 3, call -> {
+            throw dataError("22003", text(call, 2) + " is not defined for " + shown(call.text(0)));
+        });
         add(connection, "cast", 2, 2, DecimalFunctions::cast);
     }
 

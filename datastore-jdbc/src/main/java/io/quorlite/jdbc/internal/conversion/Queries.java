@@ -21,7 +21,7 @@ record Queries(Connection connection) {
                 while (result.next()) {
                     @Nullable Object[] row = new Object[width];
                     for (int i = 0; i < width; i++) {
-                        row[i] = result.getObject(i + 1);
+                        row[i] = result.getObject(i + 1, Object.class);
                     }
                     rows.add(row);
                 }

@@ -37,7 +37,16 @@ public final class ColumnTypes {
             Map.entry("BINARY", Types.BINARY),
             Map.entry("VARBINARY", Types.VARBINARY));
 
+    /** The limit on a declared scale. SQLite accepts any number there, and padding takes memory. */
+    private static final int SCALE_MAX = 1_000;
+
     private ColumnTypes() {}
+
+    /** Returns the scale of a declared type such as {@code DECIMAL(10,2)}; 0 for any other type. */
+    public static int decimalScale(@Nullable String declared) {
+        int scale = argument(declared, 1);
+        return scale > 0 && affinity(name(declared, null)) == Affinity.NUMERIC ? Math.min(scale, SCALE_MAX) : 0;
+    }
 
     /**
      * Returns a column's declared type name in upper case, without a length such as {@code (20)}. If no type is

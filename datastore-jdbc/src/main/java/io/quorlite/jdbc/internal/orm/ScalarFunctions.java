@@ -4,6 +4,7 @@ import static io.quorlite.jdbc.internal.orm.Operands.argument;
 import static io.quorlite.jdbc.internal.orm.Operands.argumentsOf;
 
 import java.util.Map;
+import java.util.Set;
 import org.hibernate.sql.ast.tree.SqlAstNode;
 import org.hibernate.sql.ast.tree.expression.Expression;
 import org.hibernate.sql.ast.tree.expression.FunctionExpression;
@@ -36,12 +37,20 @@ final class ScalarFunctions {
             Float.class, "real",
             Double.class, "real");
 
+    /** The functions whose result in SQLite is NULL for a number outside their domain. */
+    private static final Set<String> PARTIAL =
+            Set.of("sqrt/1", "ln/1", "log10/1", "asin/1", "acos/1", "log/2", "power/2");
+
     private ScalarFunctions() {}
 
     /** Translates a call. Returns null if SQLite's function is right. */
     static @Nullable Expression translate(FunctionExpression call, DecimalExpressions decimals) {
         String name = call.getFunctionName();
-        String pattern = PATTERNS.get(name + "/" + argumentsOf(call).size());
+        int arguments = argumentsOf(call).size();
+        String pattern = PARTIAL.contains(name + "/" + arguments)
+                ? "coalesce(%1$s(%2$s),quorlite_undefined(?1,?%3$d,'%1$s'))"
+                        .formatted(name, arguments == 1 ? "?1" : "?1,?2", arguments)
+                : PATTERNS.get(name + "/" + arguments);
         if (pattern != null) {
             return new SqlTemplate(pattern, argumentsOf(call), null);
         }

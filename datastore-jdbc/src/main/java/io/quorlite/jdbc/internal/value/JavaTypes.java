@@ -186,6 +186,11 @@ public final class JavaTypes {
         return stored instanceof byte[] bytes ? bytes.clone() : stored;
     }
 
+    /** Returns whether a stored value is a number that a {@link BigDecimal} can hold. */
+    public static boolean isFinite(@Nullable Object stored) {
+        return stored instanceof Number number && Double.isFinite(number.doubleValue());
+    }
+
     static Double real(double number) throws SQLException {
         if (Double.isNaN(number)) {
             throw SqlExceptions.of(

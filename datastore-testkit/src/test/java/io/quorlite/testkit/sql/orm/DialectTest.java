@@ -282,6 +282,13 @@ class DialectTest {
                 mod(id, zero) -> 22012
                 price / zero -> 22012
                 id / nullif(zero, 0) -> null
+                sqrt(zero - 1) -> 22003
+                ln(zero) -> 22003
+                power(zero - 8, 0.5) -> 22003
+                log(2, zero) -> 22003
+                sqrt(nullif(zero, 0)) -> null
+                sqrt(4) -> 2.0
+                log(2, zero + 8) -> 3.0
                 cast(name as Integer) -> 22018
                 cast(name as BigDecimal) -> 22018
                 cast(name as Boolean) -> 22018
