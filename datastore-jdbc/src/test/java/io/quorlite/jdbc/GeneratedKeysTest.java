@@ -50,6 +50,7 @@ class GeneratedKeysTest {
     @ValueSource(strings = {"id", "ID", "\"id\"", "`id`", "[id]", "rowid"})
     void returnsKeyByPlainOrQuotedName(String name) throws SQLException {
         assertThat(keys(INSERT, name)).containsExactly("7");
+        assertThat(rows(statement.getGeneratedKeys())).containsExactly("7");
     }
 
     @Test
@@ -132,7 +133,9 @@ class GeneratedKeysTest {
                 .isEqualTo(1);
         assertThat(rows(statement.getGeneratedKeys())).containsExactly("6");
         statement.executeUpdate("INSERT INTO pair VALUES (1, 1)" + upsert, Statement.RETURN_GENERATED_KEYS);
-        assertThat(rows(statement.getGeneratedKeys())).containsExactly("null");
+        assertThat(rows(statement.getGeneratedKeys())).isEmpty();
+        statement.execute("INSERT INTO t(v) VALUES (0)" + upsert + " RETURNING v", Statement.RETURN_GENERATED_KEYS);
+        assertThatThrownBy(statement::getGeneratedKeys).hasMessageContaining("an upsert with a RETURNING clause");
     }
 
     private List<String> keys(String sql, String... names) throws SQLException {

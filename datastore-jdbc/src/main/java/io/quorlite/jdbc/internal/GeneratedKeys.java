@@ -111,7 +111,7 @@ record GeneratedKeys(List<String> columns, List<Integer> indexes, boolean wanted
         return wanted && !text.returning() && (columns.isEmpty() ? isUpsert(text) : hasKeys(text, all));
     }
 
-    private static boolean isUpsert(SqlText text) {
+    static boolean isUpsert(SqlText text) {
         boolean afterDo = false;
         for (SqlTokens tokens = new SqlTokens(text.sql()); text.inserts() && tokens.next(); ) {
             if (afterDo && tokens.word().equals("UPDATE")) {

@@ -78,14 +78,18 @@ final class ReturnedKeys {
     }
 
     /**
-     * Returns the keys. The caller then owns their cursors, so a second call omits the keys from {@code RETURNING}.
+     * Returns the keys. The caller then owns their cursors, so a second call omits keys that fill more than a page.
      *
      * @throws SQLException if SQLite has not reported a selected column's value
      */
     List<Rows> take(Lookup database) throws SQLException {
         List<Rows> keys = selection.columns().isEmpty() ? rowids(database) : columns(database);
-        Arrays.fill(returned, null);
+        Arrays.setAll(returned, i -> isComplete(returned[i]) ? returned[i] : null);
         return keys;
+    }
+
+    private static boolean isComplete(@Nullable Rows rows) {
+        return rows != null && rows.first().last();
     }
 
     private SqlText text(int result) {
@@ -100,7 +104,13 @@ final class ReturnedKeys {
             Rows upserted = returned[i];
             Long rowid = results.get(i).insertedRowid();
             if (upserted != null) {
-                keys.add(new Rows(List.of(ROWID), upserted.first()));
+                Page first = upserted.first();
+                if (first.rows().isEmpty() || first.rows().get(0)[0] != null) { // NULL if the table has no rowids
+                    keys.add(new Rows(List.of(ROWID), first));
+                }
+            } else if (text(i).returning() && GeneratedKeys.isUpsert(text(i))) {
+                throw unknown(
+                        "rowid", "an upsert with a RETURNING clause does not report it; read it from that clause");
             } else if (rowid != null) {
                 keys.add(rowids(List.<@Nullable Object[]>of(new Object[] {rowid})));
             }
