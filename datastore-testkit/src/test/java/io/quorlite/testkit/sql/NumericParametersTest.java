@@ -8,10 +8,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorlite.testing.SafetyVerdict;
 import io.quorlite.testkit.ClusterExtension;
 import java.math.BigDecimal;
+import java.math.MathContext;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Types;
+import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -46,6 +49,7 @@ class NumericParametersTest {
             "INSERT INTO t(id, v) SELECT 2, ? UNION SELECT 3, ?",
             "INSERT INTO t(id, v) SELECT id + 1, ? FROM t ORDER BY w",
             "WITH n(a, b) AS MATERIALIZED (VALUES (2, ?), (3, ?)) INSERT INTO t(id, v) SELECT a, b FROM n",
+            "INSERT INTO t(id, v) SELECT DISTINCT 2, ?",
             "UPDATE t SET v = ?",
             "UPDATE t SET w = 'a', v = coalesce(?, v) WHERE id = 1",
             "UPDATE t SET v = coalesce(v, ?)",
@@ -158,7 +162,9 @@ class NumericParametersTest {
         }
         for (String search : SEARCHES) {
             assertThat(bind(search, SHORT)).as(search).containsExactly("1");
-            assertOutOfRange(search, LONG);
+            if (!search.contains("BETWEEN")) {
+                assertOutOfRange(search, LONG);
+            }
             assertThat(bind(search, (1L << 53) + 1)).as(search).doesNotContain("1");
         }
     }
@@ -184,6 +190,49 @@ class NumericParametersTest {
         }
         assertThatThrownBy(() -> bind("UPDATE t SET note = ?1 WHERE price + 0 > ?1", SHORT))
                 .hasMessageContaining("separate parameter");
+    }
+
+    @ParameterizedTest
+    @MethodSource("schemas")
+    void boundOrOperandMayHaveMoreDigitsThanADouble(String schema) throws SQLException {
+        create(schema, "REAL");
+        run(connection, "UPDATE t SET v = 3");
+        BigDecimal third = BigDecimal.ONE.divide(BigDecimal.valueOf(3), MathContext.DECIMAL128);
+
+        assertThat(bind("SELECT id FROM t WHERE v > ?", third)).containsExactly("1");
+        assertThat(bind("SELECT id FROM t WHERE v BETWEEN 0 AND ?", LONG)).containsExactly("1");
+        assertThat(bind("UPDATE t SET v = round(v * ?, 2) RETURNING v", third)).containsExactly("1.0");
+        assertOutOfRange("UPDATE t SET v = ?1 WHERE v > ?1", third);
+        assertOutOfRange("UPDATE t SET v = min(v, ?)", third);
+    }
+
+    @Test
+    void parameterThatIsUsedTwiceOrInAFunctionIsNeverChangedSilently() throws SQLException {
+        run(connection, "CREATE TABLE t(t TEXT, n DECIMAL(19,2))", "CREATE VIRTUAL TABLE f USING fts5(p)");
+        bind("INSERT INTO t VALUES (trim(?1), ?1)", SHORT);
+        bind("INSERT INTO f VALUES (?)", SHORT);
+
+        assertThat(bind("SELECT t || ' ' || n FROM t WHERE t LIKE ?", SHORT)).containsExactly("10.50 10.5");
+        assertThat(bind("SELECT rowid FROM f WHERE p = ?", SHORT)).containsExactly("1");
+        assertOutOfRange("INSERT INTO t VALUES (?1, ?1)", LONG);
+        for (String sql :
+                List.of("UPDATE t SET n = min(n + 50, ?1), t = 'cap ' || ?1", "UPDATE t SET t = nullif(?, 0)")) {
+            assertThatThrownBy(() -> bind(sql, SHORT)).hasMessageContaining("both as text");
+        }
+    }
+
+    @Test
+    void sqlTypeSelectsBetweenTextAndNumber() throws SQLException {
+        try (PreparedStatement query = connection.prepareStatement("SELECT 101 <= ?, ?, ?, ?")) {
+            query.setObject(1, "5.00", Types.DECIMAL);
+            query.setObject(2, SHORT, Types.VARCHAR);
+            query.setObject(3, LocalDate.EPOCH, Types.TIMESTAMP);
+            query.setObject(4, LocalDate.EPOCH.atTime(1, 2), Types.DATE);
+            ResultSet row = query.executeQuery();
+            assertThat(row.next()).isTrue();
+            assertThat(List.of(row.getString(1), row.getString(2), row.getString(3), row.getString(4)))
+                    .containsExactly("0", "10.50", "1970-01-01 00:00:00", "1970-01-01");
+        }
     }
 
     @Test

@@ -26,17 +26,39 @@ final class ExactNumbers {
      * @param index the parameter's index, which starts at 1
      */
     static SqlValue bind(int index, SqlValue value, Set<Target> targets) throws SqlFailure {
-        SqlValue number = value;
-        if (value instanceof SqlValue.Decimal decimal) {
-            if (targets.contains(Target.TEXT) && targets.contains(Target.UNCONVERTED)) {
-                throw SqlFailure.refused("parameter " + index + " is a decimal that the statement uses both as text,"
-                        + " for example with a TEXT column, and as a number; use a separate parameter for each");
-            }
-            if (targets.contains(Target.TEXT)) {
-                return new SqlValue.Text(decimal.text());
-            }
-            number = SqlValue.of(new DecimalText(decimal.text()).toNumber());
+        if (!(value instanceof SqlValue.Decimal decimal)) {
+            return requireExact(index, value, value, targets);
         }
+        SqlValue number = SqlValue.of(new DecimalText(decimal.text()).toNumber());
+        if (targets.contains(Target.TEXT)) {
+            if (targets.contains(Target.UNCONVERTED)) {
+                throw SqlFailure.refused("parameter " + index + " is a decimal that the statement uses both as text,"
+                        + " for example with a TEXT column, and as a number; use a separate parameter for each, or"
+                        + " bind it as a string");
+            }
+            if (targets.contains(Target.NUMERIC)) {
+                requireExact(index, value, number, targets);
+            }
+            return new SqlValue.Text(decimal.text());
+        }
+        if (number instanceof SqlValue.Null && usesOnlyMagnitude(targets)) {
+            number = SqlValue.of(new DecimalText(decimal.text()).toNearestDouble());
+        }
+        return requireExact(index, value, number, targets);
+    }
+
+    /** Returns whether a parameter is only a bound or an operand, which SQLite computes with as a double anyway. */
+    private static boolean usesOnlyMagnitude(Set<Target> targets) {
+        boolean starts = targets.contains(Target.SCAN_START);
+        boolean ends = targets.contains(Target.SCAN_END);
+        return !targets.contains(Target.EXACT)
+                && !(starts && ends)
+                && (starts || ends || targets.contains(Target.MAGNITUDE));
+    }
+
+    /** @param number the parameter as a number; NULL if no number has its value */
+    private static SqlValue requireExact(int index, SqlValue value, SqlValue number, Set<Target> targets)
+            throws SqlFailure {
         if (number instanceof SqlValue.Null || targets.contains(Target.REAL) && dependsOnTarget(number)) {
             String text = String.valueOf(value.toObject());
             throw SqlFailure.refused(

@@ -14,22 +14,35 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The type affinities that a statement applies to each of its parameters. They are found by following the parameters
  * through the registers and temporary tables of the bytecode that {@code EXPLAIN} lists, so views, aliases and
- * subqueries need no special case. A parameter is not followed into a function, an operator or a trigger.
+ * subqueries need no special case. A parameter is not followed through a trigger, an operator, or a function that
+ * computes a new value.
  */
 final class ParameterTargets {
     /** A use of a parameter in which its storage class matters. */
     enum Target {
         /** SQLite converts the value to text, as for a TEXT column. */
         TEXT,
+        /** SQLite uses the value without converting it, so any text is greater than any number. */
+        UNCONVERTED,
+        /** SQLite converts the value to a number. */
+        NUMERIC,
         /** SQLite converts the value to a double, as for a REAL column. */
         REAL,
-        /** SQLite compares the value without converting it, so any text is greater than any number. */
-        UNCONVERTED
+        /** The statement stores the value, returns it, or tests it for equality. */
+        EXACT,
+        /** The value is an operand of arithmetic, or of a comparison such as "less than". */
+        MAGNITUDE,
+        /** A scan of an index starts at the value. */
+        SCAN_START,
+        /** A scan of an index ends at the value. A scan for an equal value both starts and ends there. */
+        SCAN_END
     }
 
     // SQLite's codes for affinities, which are also the low bits of a comparison's operand P5.
@@ -43,11 +56,32 @@ final class ParameterTargets {
             SELECT group_concat(CASE upper(type) WHEN 'TEXT' THEN 'B' WHEN 'REAL' THEN 'E' WHEN 'ANY' THEN 'A' ELSE 'C' END, '')
             FROM pragma_table_xinfo(?) WHERE hidden <> 2""";
 
+    /** The operand of a call: the function's name, and its declared number of arguments. */
+    private static final Pattern FUNCTION = Pattern.compile("(.+)\\((-?\\d{1,5})\\)");
+
+    private static final Set<String> TEXT_FUNCTIONS = Set.of(
+            "glob",
+            "instr",
+            "length",
+            "like",
+            "lower",
+            "ltrim",
+            "replace",
+            "rtrim",
+            "substr",
+            "substring",
+            "trim",
+            "upper");
+
+    /** The functions that return one of their arguments. */
+    private static final Set<String> CHOOSING_FUNCTIONS = Set.of("max", "min", "nullif");
+
     private record Instruction(int address, String opcode, int p1, int p2, int p3, String p4, int p5) {}
 
     /** A parameter, or a choice between values that contain parameters. */
     private static final class Value {
         final List<Value> choices;
+        boolean isNumber; // whether SQLite has converted the choices, so that their storage class no longer matters
         final Set<Target> targets = EnumSet.noneOf(Target.class);
 
         Value(Value... choices) {
@@ -125,11 +159,14 @@ final class ParameterTargets {
             case "SCopy" -> copy(at.p1, at.p2, 1);
             case "Copy" -> copy(at.p1, at.p2, at.p3 + 1);
             case "Move" -> copy(at.p1, at.p2, at.p3);
-            case "Eq", "Ne", "Lt", "Le", "Gt", "Ge" -> compare(at);
+            case "Eq", "Ne" -> compare(at, Target.EXACT);
+            case "Lt", "Le", "Gt", "Ge" -> compare(at, Target.MAGNITUDE);
+            case "SeekGE", "SeekGT", "SeekLE", "SeekLT" -> mark(at.p3, keys(at), Target.SCAN_START);
+            case "IdxGE", "IdxGT", "IdxLE", "IdxLT" -> mark(at.p3, keys(at), Target.SCAN_END);
+            case "ResultRow" -> mark(at.p1, at.p2, Target.EXACT);
             case "Affinity" -> convert(at.p1, at.p4);
             case "TypeCheck" -> convert(at.p1, strictAffinities(at.p4));
             case "Cast" -> convert(at.p1, String.valueOf(at.p2 <= TEXT ? TEXT : NUMERIC));
-            case "VUpdate" -> convert(at.p3, String.valueOf(TEXT).repeat(at.p2)); // a virtual table has no affinity
             case "Concat" -> {
                 mark(registers.get(at.p1), Target.TEXT);
                 mark(registers.get(at.p2), Target.TEXT);
@@ -152,8 +189,13 @@ final class ParameterTargets {
             case "Yield" -> yieldRow();
             case "Null", "Integer", "Int64", "Real", "String", "String8", "Blob", "Rowid", "IdxRowid", "Not" ->
                 write(at.p2, null);
-            case "Function", "PureFunc", "VColumn", "Add", "Subtract", "Multiply", "Divide", "Remainder" ->
+            case "Add", "Subtract", "Multiply", "Divide", "Remainder" -> {
+                mark(at.p1, 1, Target.MAGNITUDE);
+                mark(at.p2, 1, Target.MAGNITUDE);
                 write(at.p3, null);
+            }
+            case "Function", "PureFunc" -> call(at);
+            case "VColumn" -> write(at.p3, null);
             default -> {} // the other opcodes do not move or convert a parameter
         }
     }
@@ -192,28 +234,57 @@ final class ParameterTargets {
         writtenSinceYield.clear();
     }
 
-    private void compare(Instruction at) {
+    private void compare(Instruction at, Target use) {
         int affinity = at.p5 & AFFINITY_MASK;
-        if (affinity <= TEXT) {
-            Target target = affinity == TEXT ? Target.TEXT : Target.UNCONVERTED;
-            mark(registers.get(at.p1), target);
-            mark(registers.get(at.p3), target);
+        for (int register : new int[] {at.p1, at.p3}) {
+            mark(register, 1, use);
+            if (affinity != 0 && affinity <= TEXT) { // DISTINCT compares rows with each other, without an affinity
+                mark(register, 1, affinity == TEXT ? Target.TEXT : Target.UNCONVERTED);
+            }
         }
     }
 
-    /** Applies affinities to consecutive registers. A converted value is no longer the parameter. */
+    /** Returns the number of registers in the key of an index scan. */
+    private static int keys(Instruction at) {
+        return at.p4.matches("\\d{1,5}") ? Integer.parseInt(at.p4) : 1;
+    }
+
+    private void call(Instruction at) {
+        Matcher function = FUNCTION.matcher(at.p4);
+        String name = function.matches() ? function.group(1) : "";
+        boolean chooses = CHOOSING_FUNCTIONS.contains(name);
+        // EXPLAIN does not show how many arguments a variadic function gets.
+        int declared = name.isEmpty() ? -1 : Integer.parseInt(function.group(2));
+        int arguments = declared >= 0 ? declared : chooses ? 2 : 0;
+        mark(at.p2, arguments, TEXT_FUNCTIONS.contains(name) ? Target.TEXT : Target.UNCONVERTED);
+        Value result = null;
+        for (int i = 0; chooses && i < arguments; i++) {
+            Value argument = registers.get(at.p2 + i);
+            result = argument == null ? result : result == null ? argument : either(result, argument);
+        }
+        write(at.p3, result);
+    }
+
+    /** Applies affinities to consecutive registers. */
     private void convert(int first, String affinities) {
         for (int i = 0; i < affinities.length(); i++) {
             char affinity = affinities.charAt(i);
-            Value converted = affinity > BLOB ? registers.remove(first + i) : null;
-            if (affinity == TEXT || affinity == REAL) {
-                mark(converted, affinity == TEXT ? Target.TEXT : Target.REAL);
+            Value value = affinity > BLOB ? registers.remove(first + i) : null;
+            if (affinity == TEXT) {
+                mark(value, Target.TEXT);
+            } else if (value != null) {
+                mark(value, Target.NUMERIC);
+                mark(affinity == REAL ? value : null, Target.REAL);
+                Value number = new Value(value);
+                number.isNumber = true;
+                registers.put(first + i, number);
             }
         }
     }
 
     private void makeRecord(Instruction at) {
         convert(at.p1, at.p4);
+        mark(at.p1, at.p2, Target.EXACT);
         Map<Integer, Value> record = new HashMap<>();
         for (int i = 0; i < at.p2; i++) {
             Value value = registers.get(at.p1 + i);
@@ -234,13 +305,20 @@ final class ParameterTargets {
         }
     }
 
+    private void mark(int firstRegister, int count, Target target) {
+        for (int i = 0; i < count; i++) {
+            mark(registers.get(firstRegister + i), target);
+        }
+    }
+
     private static void mark(@Nullable Value value, Target target) {
         if (value == null) {
             return;
         }
         for (Deque<Value> open = new ArrayDeque<>(List.of(value)); !open.isEmpty(); ) {
             Value next = open.pop();
-            if (next.targets.add(target)) {
+            boolean isMoot = next.isNumber && (target == Target.TEXT || target == Target.UNCONVERTED);
+            if (!isMoot && next.targets.add(target)) {
                 open.addAll(next.choices);
             }
         }

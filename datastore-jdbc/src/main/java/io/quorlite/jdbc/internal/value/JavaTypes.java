@@ -15,6 +15,7 @@ import java.sql.SQLDataException;
 import java.sql.SQLException;
 import java.sql.Time;
 import java.sql.Timestamp;
+import java.sql.Types;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
@@ -153,13 +154,39 @@ public final class JavaTypes {
     }
 
     /**
+     * Converts a value to the SQL type that the application names, if the two would compare differently. A column's
+     * affinity does the other conversions.
+     *
+     * @param type a constant of {@link Types}
+     */
+    static Object cast(Object value, int type, DateForm dates) throws SQLException {
+        if (type == Types.DECIMAL || type == Types.NUMERIC) {
+            return value instanceof String ? Numbers.decimal(value) : value;
+        }
+        if (value instanceof BigDecimal) {
+            return type == Types.VARCHAR || type == Types.CHAR ? value.toString() : value;
+        }
+        if (!(dates instanceof UtcDates)) {
+            return value; // sqlite-jdbc's forms ignore the type
+        }
+        if (value instanceof Date date && (type == Types.DATE || type == Types.TIME)) {
+            return type == Types.DATE ? new java.sql.Date(date.getTime()) : new Time(date.getTime());
+        }
+        if (value instanceof LocalDateTime local && (type == Types.DATE || type == Types.TIME)) {
+            return type == Types.DATE ? local.toLocalDate() : local.toLocalTime();
+        }
+        return value instanceof LocalDate day && type == Types.TIMESTAMP ? day.atStartOfDay() : value;
+    }
+
+    /**
      * Converts a stored value to {@code type}. Returns null for SQL NULL.
      *
      * @param zone the zone of the {@code Calendar} that the application passed; null if it passed none
      */
     public static <T> @Nullable T read(@Nullable Object stored, Class<T> type, DateForm dates, @Nullable TimeZone zone)
             throws SQLException {
-        Mapping mapping = TABLE.get(type);
+        Mapping mapping =
+                type.isEnum() ? new Mapping(Object::toString, value -> constant(value, type)) : TABLE.get(type);
         Conversion<Object> read = mapping != null
                 ? mapping.read
                 : isDate(type)
@@ -201,6 +228,15 @@ public final class JavaTypes {
 
     private static String text(Object stored) throws SQLException {
         return String.valueOf(Storage.toText(stored));
+    }
+
+    private static Object constant(Object stored, Class<?> type) throws SQLException {
+        for (Object constant : type.getEnumConstants()) {
+            if (constant.toString().equals(text(stored))) {
+                return constant;
+            }
+        }
+        throw new IllegalArgumentException("the enum has no such constant");
     }
 
     private static Character character(String text) {

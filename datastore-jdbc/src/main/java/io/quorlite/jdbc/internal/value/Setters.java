@@ -17,7 +17,6 @@ import java.sql.SQLType;
 import java.sql.SQLXML;
 import java.sql.Time;
 import java.sql.Timestamp;
-import java.sql.Types;
 import java.util.Calendar;
 import org.jspecify.annotations.Nullable;
 
@@ -36,13 +35,8 @@ public interface Setters extends PreparedStatement {
         set(parameter, JavaTypes.store(value, dates(), calendar == null ? null : calendar.getTimeZone()));
     }
 
-    /** Sets a parameter of a given SQL type, which selects the day or the time of day of a {@code java.util.Date}. */
     private void setTyped(int parameter, @Nullable Object value, @Nullable Integer type) throws SQLException {
-        if (value instanceof java.util.Date date && type != null && (type == Types.DATE || type == Types.TIME)) {
-            setConverted(parameter, type == Types.DATE ? new Date(date.getTime()) : new Time(date.getTime()), null);
-        } else {
-            setConverted(parameter, value, null);
-        }
+        setConverted(parameter, value == null || type == null ? value : JavaTypes.cast(value, type, dates()), null);
     }
 
     @Override

@@ -4,6 +4,7 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.sql.Time;
 import java.sql.Timestamp;
+import java.time.DayOfWeek;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -112,6 +113,7 @@ record SampleType(
             of(UUID.class, "UUID", r -> new UUID(r.nextLong(), r.nextLong())),
             of(Duration.class, null, r -> Duration.ofNanos(r.nextLong())),
             of(Period.class, null, r -> Period.of(r.nextInt(9), r.nextInt(20), -r.nextInt(40))),
+            of(DayOfWeek.class, null, r -> DayOfWeek.from(local(r))),
             of(Year.class, null, r -> Year.from(local(r))),
             of(YearMonth.class, null, r -> YearMonth.from(local(r))),
             of(ZoneId.class, null, r -> ZoneId.of(pick(r, ZONES))));
