@@ -20,7 +20,7 @@ public record ConnectionDates(Request.Dates stated, DateForm written) {
     static final ConnectionDates DEFAULT = new ConnectionDates(Request.Dates.DEFAULT, UtcDates.FORM);
 
     /** The dates of the shell, which passes on hand-written SQL. */
-    static final ConnectionDates NONE = new ConnectionDates(Request.Dates.NONE, UtcDates.FORM);
+    static final ConnectionDates SHELL = new ConnectionDates(Request.Dates.SHELL, UtcDates.FORM);
 
     /** Returns the form in which a result's dates are read. A database without the record reads as in sqlite-jdbc. */
     DateForm of(Rows rows) {

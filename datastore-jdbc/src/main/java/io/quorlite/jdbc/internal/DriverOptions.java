@@ -137,7 +137,7 @@ public record DriverOptions(Transaction transaction, ConnectionDates dates, List
                 .anyMatch(name -> !options.getOrDefault(name, "").isBlank());
         String dateClass = refined
                 ? choice(options, "date_class", "integer", "real", "text", "iso")
-                : choice(options, "date_class", "utc", "integer", "real", "text", "iso", "none");
+                : choice(options, "date_class", "utc", "integer", "real", "text", "iso", "shell");
         boolean seconds =
                 choice(options, "date_precision", "milliseconds", "seconds").equals("seconds");
         String pattern = Objects.requireNonNullElse(take(options, "date_string_format"), DateStorage.DEFAULT.pattern());
@@ -150,7 +150,7 @@ public record DriverOptions(Transaction transaction, ConnectionDates dates, List
         }
         return switch (dateClass) {
             case "utc" -> ConnectionDates.DEFAULT;
-            case "none" -> ConnectionDates.NONE;
+            case "shell" -> ConnectionDates.SHELL;
             default ->
                 new ConnectionDates(
                         Request.Dates.EXPLICIT,

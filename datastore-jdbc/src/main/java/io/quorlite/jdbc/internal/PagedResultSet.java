@@ -72,7 +72,7 @@ final class PagedResultSet implements Getters, GettersByLabel, ReadOnlyRows {
     public @Nullable Object getObject(int column) throws SQLException {
         Object value = value(column);
         boolean isShell =
-                statement != null && statement.transactionState.dates().equals(ConnectionDates.NONE);
+                statement != null && statement.transactionState.dates().equals(ConnectionDates.SHELL);
         return JavaTypes.isFinite(value) && declaredScale(column) > 0 && !isShell
                 ? getBigDecimal(column)
                 : JavaTypes.object(value);

@@ -28,8 +28,10 @@ public record Request(
         Dates dates) {
     /** A client's way to store dates. The order of the constants is part of the wire format. */
     public enum Dates {
-        /** The client has no date type, like the shell and the HTTP clients. */
+        /** The client has its own way to store dates, like the HTTP clients, and is neither checked nor recorded. */
         NONE,
+        /** The client is the shell, which runs hand-written SQL and dumps. */
+        SHELL,
         /** The client uses the default form, and this request binds no date. */
         DEFAULT,
         /** This request binds a date in the default form. */

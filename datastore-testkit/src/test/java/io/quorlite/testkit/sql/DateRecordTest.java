@@ -96,7 +96,7 @@ class DateRecordTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "date_class=utc", "foreign_keys=off", "date_class=none", "transactionMode=immediate"})
+    @ValueSource(strings = {"", "date_class=utc", "foreign_keys=off", "date_class=shell", "transactionMode=immediate"})
     void firstWriteRecordsTheDefaultForm(String options) throws SQLException {
         Connection first = connect(options);
         assertThat(record()).isEqualTo("none");
@@ -169,7 +169,7 @@ class DateRecordTest {
     void explicitClassOfTheFirstWriterKeepsOtherClientsFromRecordingTheDefault() throws SQLException {
         Connection named = connect("date_class=text");
         run(named, TABLE);
-        run(connect("date_class=none"), "CREATE TABLE u(x)");
+        run(connect("date_class=shell"), "CREATE TABLE u(x)");
 
         bind(named, INSERT, NOON);
 
@@ -178,9 +178,16 @@ class DateRecordTest {
     }
 
     @Test
+    void httpClientRecordsNoForm() throws Exception {
+        connect("").unwrap(Session.class).execute(Request.of(TABLE + "; INSERT INTO t VALUES (1580702706789)"));
+
+        assertThat(record()).isEqualTo("none");
+    }
+
+    @Test
     void dumpRecordsNoForm() throws SQLException {
         run(
-                connect("date_class=none"),
+                connect("date_class=shell"),
                 "PRAGMA foreign_keys=OFF",
                 "BEGIN",
                 TABLE,
@@ -199,7 +206,7 @@ class DateRecordTest {
         run(named, TABLE, "INSERT INTO t VALUES (NULL)");
         assertRefused(() -> bind(current, INSERT, NOON), "convert-dates");
 
-        run(connect("date_class=none"), "PRAGMA quorlite_date_class = UTC");
+        run(connect("date_class=shell"), "PRAGMA quorlite_date_class = UTC");
 
         bind(current, INSERT, NOON);
         assertRefused(() -> bind(named, INSERT, NOON), "Remove the options date_class");

@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 public final class DatabaseDates {
     public static final String PRAGMA = "quorlite_date_class";
 
+    /** The pragma with which a dump states the form of its rows. It fails if the database's rows have another form. */
+    public static final String DUMP_PRAGMA = "quorlite_dump_date_class";
+
     private static final String VIEW_PREFIX = ReservedNames.PREFIX + "_dates_";
 
     /** A query that returns the recorded form's {@link Form#word()}, also in a plain SQLite file. */
@@ -75,6 +78,9 @@ public final class DatabaseDates {
     private static final StatementTraits RECORD_UTC = Form.UTC.create();
     private static final StatementTraits RECORD_EXPLICIT = Form.EXPLICIT.create();
 
+    private static final StatementTraits DUMP_UTC = Form.UTC.create();
+    private static final StatementTraits DUMP_EXPLICIT = Form.EXPLICIT.create();
+
     private final Connection connection;
     private @Nullable Form recorded; // null if the schema may have changed
 
@@ -85,22 +91,42 @@ public final class DatabaseDates {
         this.connection = connection;
     }
 
-    /** Returns the traits of the pragma that reads or assigns the record. */
+    /** Returns the traits of {@link #PRAGMA} or {@link #DUMP_PRAGMA}. */
     static StatementTraits traits(Pragma pragma) throws SqlFailure {
         String argument = pragma.argument();
         if (argument == null) {
             return StatementTraits.of(Role.QUERY, QUERY);
         }
+        boolean ofDump = pragma.name().equals(DUMP_PRAGMA);
         return switch (argument.toLowerCase(Locale.ROOT)) {
-            case "utc" -> RECORD_UTC;
-            case "explicit" -> RECORD_EXPLICIT;
-            default -> throw SqlFailure.refused("PRAGMA " + PRAGMA + " needs utc or explicit, but got " + argument);
+            case "utc" -> ofDump ? DUMP_UTC : RECORD_UTC;
+            case "explicit" -> ofDump ? DUMP_EXPLICIT : RECORD_EXPLICIT;
+            default ->
+                throw SqlFailure.refused("PRAGMA " + pragma.name() + " needs utc or explicit, but got " + argument);
         };
     }
 
     /** Returns the form that a client's statement assigns, or null for any other statement. */
     public static @Nullable Form assignedBy(StatementTraits traits) {
-        return traits == RECORD_UTC ? Form.UTC : traits == RECORD_EXPLICIT ? Form.EXPLICIT : null;
+        if (traits == RECORD_UTC || traits == DUMP_UTC) {
+            return Form.UTC;
+        }
+        return traits == RECORD_EXPLICIT || traits == DUMP_EXPLICIT ? Form.EXPLICIT : null;
+    }
+
+    /** Returns whether a statement is that of a dump whose dates do not have the default form. */
+    public static boolean beginsOldDump(StatementTraits traits) {
+        return traits == DUMP_EXPLICIT;
+    }
+
+    /** Throws if a statement begins a dump whose dates have another form than the database's rows. */
+    public void admitDump(StatementTraits traits) throws SQLException, SqlFailure {
+        boolean conflicts = traits == (recorded() == Form.UTC ? DUMP_EXPLICIT : DUMP_UTC);
+        if (conflicts && hasRows()) {
+            throw refused("cannot load the dump, because only one of the dump and this database stores dates in the"
+                    + " form utc. Convert the other's database with 'node-agent sql convert-dates' first. If the dump"
+                    + " has no dates, remove its line with " + DUMP_PRAGMA);
+        }
     }
 
     /** Returns the form that a database has recorded. */
@@ -132,7 +158,7 @@ public final class DatabaseDates {
      * the client's own.
      */
     public Form formFor(Request.Dates client) throws SQLException {
-        if (recorded() != Form.NONE || client == Request.Dates.OLD_DRIVER) {
+        if (recorded() != Form.NONE || client == Request.Dates.NONE || client == Request.Dates.OLD_DRIVER) {
             return recorded();
         }
         if (!hadRows || client == Request.Dates.BOUND) {
@@ -164,8 +190,17 @@ public final class DatabaseDates {
         }
     }
 
-    /** Throws if a statement of {@code client} could mix two forms of dates in a database of the form {@code form}. */
-    public static void admit(Request.Dates client, Form form, boolean writes) throws SqlFailure {
+    /**
+     * Throws if a statement of {@code client} could mix two forms of dates.
+     *
+     * @param form the form that applies to the client
+     * @param finalized whether all members enforce the record
+     */
+    public void admit(Request.Dates client, Form form, boolean writes, boolean finalized)
+            throws SQLException, SqlFailure {
+        if (client == Request.Dates.BOUND && form == Form.UTC && !finalized && recorded() != Form.UTC) {
+            throw notFinalized();
+        }
         if (client == Request.Dates.BOUND && form != Form.UTC) {
             throw refused("cannot bind a date, because this database may store its dates in another form than the"
                     + " default, utc. Either convert the database with 'node-agent sql convert-dates' (with the Spring"
@@ -182,7 +217,9 @@ public final class DatabaseDates {
         }
     }
 
-    /** Returns the error for a write that needs a record while a rollback to a release that ignores it is possible. */
+    /**
+     * Returns the error for a statement that needs a record while a rollback to a release that ignores it is possible.
+     */
     public static SqlFailure notFinalized() {
         return refused("the database cannot record the form of its dates until the upgrade to 0.7 is finalized"
                 + " ('node-agent upgrade finalize' or Datastore.finalizeUpgrade()). Until then, a connection that binds"

@@ -126,14 +126,14 @@ public final class SqlReader implements StatementExecutor, AutoCloseable {
     }
 
     @Override
-    public boolean admit(StatementTraits traits, Request.Dates client) throws SqlFailure {
+    public boolean admit(StatementTraits traits, Request.Dates client, boolean finalized) throws SqlFailure {
         if (client == Request.Dates.NONE || client == Request.Dates.OLD_DRIVER) {
             return false; // these clients may read any database, and ignore its form
         }
         requireTransaction();
         try {
             DatabaseDates.Form form = dates.formFor(client);
-            DatabaseDates.admit(client, form, false);
+            dates.admit(client, form, false, finalized);
             return form == DatabaseDates.Form.UTC;
         } catch (SQLException e) {
             throw SqliteError.of(e).failure();

@@ -188,7 +188,7 @@ final class StatementClassifier {
         if (DatabaseForeignKeys.includes(pragma)) {
             return DatabaseForeignKeys.traits(pragma);
         }
-        if (pragma.name().equals(DatabaseDates.PRAGMA)) {
+        if (pragma.name().equals(DatabaseDates.PRAGMA) || pragma.name().equals(DatabaseDates.DUMP_PRAGMA)) {
             return DatabaseDates.traits(pragma);
         }
         return switch (pragma.handling()) {

@@ -12,9 +12,10 @@ public interface StatementExecutor {
     /**
      * Checks a statement that is about to run against the database's {@link DatabaseDates} record.
      *
+     * @param finalized whether all members enforce the record
      * @return whether the default form of dates applies to the statement
      */
-    boolean admit(StatementTraits traits, Request.Dates client) throws SqlFailure;
+    boolean admit(StatementTraits traits, Request.Dates client, boolean finalized) throws SqlFailure;
 
     /**
      * Executes a statement.

@@ -35,18 +35,26 @@ final class DateRecording {
     /** Checks a client's statement that is about to run, and returns the form that applies to it. */
     Form admit(StatementTraits traits, Request.Dates client) throws SQLException, SqlFailure {
         boolean writes = traits.role() == StatementTraits.Role.WRITE;
-        Form form = atFirstWrite != null && dates.recorded() == Form.NONE ? atFirstWrite : dates.formFor(client);
-        boolean needsRecord = DatabaseDates.assignedBy(traits) != null || writes && client == Request.Dates.BOUND;
-        if (needsRecord && !finalized && dates.recorded() != Form.UTC) {
+        // A script that turns foreign keys off is usually a dump, which brings the dates of another database.
+        boolean mayRecord = finalized && !(client == Request.Dates.SHELL && foreignKeysOff);
+        Form form = dates.recorded();
+        if (form == Form.NONE && (mayRecord || client == Request.Dates.BOUND)) {
+            form = atFirstWrite != null ? atFirstWrite : dates.formFor(client);
+        }
+        dates.admit(client, form, writes, finalized);
+        dates.admitDump(traits);
+        if (DatabaseDates.assignedBy(traits) != null && !finalized && !skips(traits)) {
             throw DatabaseDates.notFinalized();
         }
-        DatabaseDates.admit(client, form, writes);
-        // A script that turns foreign keys off is usually a dump, which brings the dates of another database.
-        boolean isDump = client == Request.Dates.NONE && foreignKeysOff;
-        if (writes && finalized && !isDump && dates.recorded() == Form.NONE) {
+        if (writes && mayRecord && dates.recorded() == Form.NONE) {
             atFirstWrite = form;
         }
         return form;
+    }
+
+    /** Returns whether a statement has no effect. A dump of old dates loads although nothing can be recorded yet. */
+    boolean skips(StatementTraits traits) {
+        return !finalized && DatabaseDates.beginsOldDump(traits);
     }
 
     /** Returns the form to record before the commit, or {@link Form#NONE} if there is nothing to record. */

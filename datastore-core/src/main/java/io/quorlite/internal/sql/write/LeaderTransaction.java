@@ -141,7 +141,7 @@ public final class LeaderTransaction implements StatementExecutor {
     }
 
     @Override
-    public boolean admit(StatementTraits traits, Request.Dates client) throws SqlFailure {
+    public boolean admit(StatementTraits traits, Request.Dates client, boolean finalized) throws SqlFailure {
         if (rolledBack) {
             throw SqlFailure.ended();
         }
@@ -248,7 +248,7 @@ public final class LeaderTransaction implements StatementExecutor {
     }
 
     private @Nullable List<String> substitutes(StatementTraits traits) throws SqlFailure {
-        return switch (traits.role()) {
+        return switch (dates.skips(traits) ? Role.NOTHING : traits.role()) {
             case NOTHING -> List.of();
             case VACUUM -> List.of(StatementTraits.INCREMENTAL_VACUUM);
             case WRITE -> recorder == null ? null : StatementRecorder.substitutes(traits, writer);

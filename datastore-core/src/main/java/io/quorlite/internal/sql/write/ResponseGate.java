@@ -49,9 +49,9 @@ final class ResponseGate {
             }
 
             @Override
-            public boolean admit(StatementTraits traits, Request.Dates client) throws SqlFailure {
+            public boolean admit(StatementTraits traits, Request.Dates client, boolean finalized) throws SqlFailure {
                 try {
-                    return executor.admit(traits, client);
+                    return executor.admit(traits, client, finalized);
                 } catch (SqlFailure failure) { // the record that rejects the statement may be uncommitted
                     throw failure.kind() == SqlFailure.Kind.REFUSED ? SqlFailure.newGroup() : failure;
                 }

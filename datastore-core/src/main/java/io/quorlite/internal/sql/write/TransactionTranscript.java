@@ -145,7 +145,7 @@ public final class TransactionTranscript {
 
     /** Checks a statement that is about to run against the database's form of dates. */
     public void admit(StatementExecutor executor, StatementTraits traits) throws SqlFailure {
-        utcDates = executor.admit(traits, dates);
+        utcDates = executor.admit(traits, dates, recordsDates);
     }
 
     /** Returns whether the default form of dates applied to the last statement. */

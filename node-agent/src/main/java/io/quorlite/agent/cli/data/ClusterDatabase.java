@@ -32,7 +32,7 @@ import java.util.Objects;
  * client port of the selected node.
  */
 public final class ClusterDatabase implements Database {
-    private static final Map<String, String> NO_DATES = Map.of("date_class", "none");
+    private static final Map<String, String> SHELL_OPTIONS = Map.of("date_class", "shell");
 
     /**
      * The default timeout for connecting to the node and for admin API calls. The JDBC driver's default of 5 seconds is
@@ -114,10 +114,11 @@ public final class ClusterDatabase implements Database {
                 Path socket = local.socket().resolveSibling("etcd.sock");
                 if (Files.exists(socket)) {
                     return new QuorliteDataSource(
-                            RemoteDatabase.ofThisHost(UnixDomainSocketAddress.of(socket), name, options), NO_DATES);
+                            RemoteDatabase.ofThisHost(UnixDomainSocketAddress.of(socket), name, options),
+                            SHELL_OPTIONS);
                 }
             }
-            return new QuorliteDataSource(overTcp(command, node, name, options), NO_DATES);
+            return new QuorliteDataSource(overTcp(command, node, name, options), SHELL_OPTIONS);
         } catch (SessionException e) {
             throw new AgentException(ExitCode.UNREACHABLE, "UNREACHABLE", e.getMessage(), "");
         }

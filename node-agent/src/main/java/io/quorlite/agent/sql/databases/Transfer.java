@@ -4,6 +4,7 @@ import io.quorlite.agent.sql.databases.SqliteFile.Schema;
 import io.quorlite.agent.sql.shell.Names;
 import io.quorlite.agent.sql.shell.SqlErrors;
 import io.quorlite.internal.sql.common.SqlFailure;
+import io.quorlite.internal.sql.statement.DatabaseDates;
 import io.quorlite.internal.sql.statement.ImportCheck;
 import io.quorlite.jdbc.session.Condition;
 import io.quorlite.jdbc.session.SessionException;
@@ -19,7 +20,6 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
@@ -31,9 +31,6 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 public final class Transfer implements AutoCloseable {
-    private static final Set<String> NO_DATE_RECORD =
-            Set.of(Condition.DATE_CLASS.sqlState(), Condition.REFUSED.sqlState());
-
     /**
      * The maximum number of rows that the import inserts in one transaction. A transaction must fit in one Raft log
      * entry.
@@ -258,10 +255,10 @@ public final class Transfer implements AutoCloseable {
     private void copyDateRecord() throws SQLException {
         boolean utc = source.hasUtcDates();
         try {
-            target.execute("PRAGMA quorlite_date_class = " + (utc ? "utc" : "explicit"));
+            target.execute("PRAGMA " + DatabaseDates.DUMP_PRAGMA + " = " + (utc ? "utc" : "explicit"));
         } catch (SQLException e) {
-            // A cluster that rejects the pragma records nothing, which is right for a file without the record.
-            if (utc || !NO_DATE_RECORD.contains(String.valueOf(e.getSQLState()))) {
+            // Release 0.6 lacks the pragma and records nothing, which is right for a file without the record.
+            if (utc || !Condition.REFUSED.sqlState().equals(e.getSQLState())) {
                 throw e;
             }
         }

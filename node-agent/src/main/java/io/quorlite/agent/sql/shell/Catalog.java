@@ -6,6 +6,7 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
@@ -82,6 +83,20 @@ final class Catalog {
                     texts("SELECT coalesce(\"to\", " + primaryKey + ", 'rowid')" + rows, table, schema)));
         }
         return keys;
+    }
+
+    /** Returns the database's {@code quorlite_date_class}; null for plain SQLite and for a node of release 0.6. */
+    @Nullable String dateClass() throws SQLException {
+        try (Statement statement = connection.get().createStatement()) {
+            if (!statement.execute("PRAGMA quorlite_date_class")) {
+                return null;
+            }
+            try (ResultSet setting = statement.getResultSet()) {
+                return setting.next() ? setting.getString(1) : null;
+            }
+        } catch (SQLFeatureNotSupportedException unknownPragma) {
+            return null;
+        }
     }
 
     static List<String> names(ResultSetMetaData columns) throws SQLException {

@@ -20,11 +20,12 @@ final class CsvContent {
      * @param stored the columns that can be inserted into
      * @param types the declared types of those columns
      * @param all those columns and the generated ones
+     * @param utcDates whether the database stores its dates as text in the default form
      */
-    record Table(List<String> stored, List<String> types, List<String> all) {
+    record Table(List<String> stored, List<String> types, List<String> all, boolean utcDates) {
         CsvNumbers.Target target(String column) {
             String type = stored.isEmpty() ? "TEXT" : types.get(CsvColumns.indexOf(stored, column));
-            return new CsvNumbers.Target(column, type, ColumnKind.of(type));
+            return new CsvNumbers.Target(column, type, ColumnKind.of(type), utcDates);
         }
     }
 

@@ -50,7 +50,8 @@ final class CsvImport {
         CsvContent.Table table = new CsvContent.Table(
                 catalog.columns(options.schema(), options.table(), false),
                 catalog.types(options.schema(), options.table()),
-                catalog.columns(options.schema(), options.table(), true));
+                catalog.columns(options.schema(), options.table(), true),
+                "utc".equals(catalog.dateClass()));
         try (TextLines lines = options.file().open()) {
             CsvContent content = new CsvContent(lines, options, table);
             boolean large = options.file().sizeBytes() > transactionBytesMax;

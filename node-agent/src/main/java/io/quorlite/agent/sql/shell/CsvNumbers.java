@@ -33,7 +33,7 @@ final class CsvNumbers {
     private static final int SHOWN_CHARS_MAX = 60;
 
     /** A column that receives cells. */
-    record Target(String name, String declaredType, ColumnKind kind) {}
+    record Target(String name, String declaredType, ColumnKind kind, boolean utcDates) {}
 
     /** A cell that is not empty, with its number in each notation, or null if it is no number in that notation. */
     private record Cell(
@@ -135,12 +135,12 @@ final class CsvNumbers {
 
     /**
      * Returns whether the rows so far leave a cell's value open. A decimal comma in another column does not make 48.137
-     * a whole number, because spreadsheets keep the decimal points of pasted values, such as coordinates.
+     * a whole number, because spreadsheets keep the decimal points of pasted values, such as coordinates. For the same
+     * reason, such a point says nothing about a spreadsheet's other columns.
      */
     private boolean isInDoubt(Cell cell) {
-        return cell.isAmbiguous()
-                && (mark == null
-                        || mark == DecimalMark.COMMA && mayHaveDecimalPoint(cell) && !columnsWithMark.get(cell.column));
+        boolean needsOwnColumn = mark == DecimalMark.COMMA ? mayHaveDecimalPoint(cell) : !pointByDefault;
+        return cell.isAmbiguous() && (mark == null || needsOwnColumn && !columnsWithMark.get(cell.column));
     }
 
     private boolean mayHaveDecimalPoint(Cell cell) {
@@ -223,6 +223,14 @@ final class CsvNumbers {
                     cell,
                     "looks like a spreadsheet's serial date, which SQLite would read as a day before 4400 BC",
                     "Format the dates as 2024-02-01, and save the file again.");
+        }
+        Target target = targets.get(cell.column);
+        if (target.utcDates && DATE_TYPE.matcher(target.declaredType).find()) {
+            throw error(
+                    cell,
+                    "is a number, which sorts before all of this database's dates",
+                    "Write dates as 2024-02-01 08:30:00, or import the file into a new table and convert the numbers"
+                            + " with SQL. If your clients store dates as numbers, run PRAGMA quorlite_date_class = explicit.");
         }
         var unused = stored(cell, Objects.requireNonNull(DecimalMark.POINT.read(cell.text)));
     }

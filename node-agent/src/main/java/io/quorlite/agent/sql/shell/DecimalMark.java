@@ -1,5 +1,6 @@
 package io.quorlite.agent.sql.shell;
 
+import io.quorlite.jdbc.session.internal.DecimalText;
 import java.math.BigDecimal;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -65,6 +66,10 @@ enum DecimalMark {
         BigDecimal written = new BigDecimal(number).stripTrailingZeros();
         if (!real && written.scale() <= 0 && written.toBigInteger().bitLength() < Long.SIZE) {
             return written.longValue();
+        }
+        if (!real) {
+            boolean exact = DecimalText.valueOf(nearest).compareTo(written) == 0;
+            return exact || CellText.of(nearest).equals(number) ? Double.valueOf(nearest) : null;
         }
         // Programs print a double rounded to some number of digits, so the last digit need not be exact.
         BigDecimal error = new BigDecimal(nearest).subtract(written).abs();

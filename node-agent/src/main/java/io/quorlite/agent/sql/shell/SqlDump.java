@@ -2,6 +2,7 @@ package io.quorlite.agent.sql.shell;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorlite.internal.sql.statement.DatabaseDates;
 import io.quorlite.internal.sql.statement.ReservedNames;
 import io.quorlite.jdbc.session.Condition;
 import io.quorlite.jdbc.session.internal.SqlText;
@@ -11,7 +12,6 @@ import io.quorlite.node.internal.support.error.ExitCode;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.SQLFeatureNotSupportedException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -98,8 +98,9 @@ final class SqlDump {
         out.accept("BEGIN TRANSACTION;");
         boolean complete = false;
         try {
-            if (patterns.isEmpty()) {
-                printDateRecord();
+            String form = new Catalog(connection).dateClass();
+            if (form != null) {
+                out.accept("PRAGMA " + DatabaseDates.DUMP_PRAGMA + "=" + (form.equals("utc") ? "utc;" : "explicit;"));
             }
             printAll(entries);
             if (patterns.isEmpty()) {
@@ -125,21 +126,6 @@ final class SqlDump {
                 "NOT_DUMPABLE",
                 "Cannot dump " + name + ": " + reason + ".",
                 "For an exact copy, run: node-agent sql export DATABASE FILE");
-    }
-
-    /** Prints the default form of dates, if the database has it. Loading a dump records no form by itself. */
-    private void printDateRecord() throws SQLException {
-        try (Statement statement = connection.createStatement()) {
-            if (statement.execute("PRAGMA quorlite_date_class")) { // plain SQLite returns no result
-                try (ResultSet setting = statement.getResultSet()) {
-                    if (setting.next() && "utc".equals(setting.getString(1))) {
-                        out.accept("PRAGMA quorlite_date_class=utc;");
-                    }
-                }
-            }
-        } catch (SQLFeatureNotSupportedException e) {
-            // The node runs the previous release, whose databases have no record.
-        }
     }
 
     private void printSettings() throws SQLException {

@@ -56,7 +56,7 @@ class ConvertDatesCommandTest {
                 .start()) {
             node.awaitReady(Duration.ofSeconds(60));
             var source = node.store().databases().source("shop");
-            try (Connection dump = new QuorliteDataSource(source, Map.of("date_class", "none")).getConnection()) {
+            try (Connection dump = new QuorliteDataSource(source, Map.of("date_class", "shell")).getConnection()) {
                 dump.createStatement()
                         .execute("PRAGMA foreign_keys = OFF; CREATE TABLE orders(placed TIMESTAMP, due DATE);"
                                 + " INSERT INTO orders VALUES (1580531415500, 1580446800000)");

@@ -89,6 +89,23 @@ class DumpAndReadTest {
     }
 
     @Test
+    void dumpCarriesTheFormOfItsDatesAndNeverMixesForms() throws Exception {
+        String form = "PRAGMA quorlite_date_class;";
+        run(
+                "old",
+                "PRAGMA quorlite_date_class = explicit; CREATE TABLE a(d TIMESTAMP); INSERT INTO a VALUES (4070926800000);");
+        run("new", "CREATE TABLE b(d TIMESTAMP); INSERT INTO b VALUES ('2099-01-01 05:00:00');");
+        run("empty", "CREATE TABLE c(d);");
+
+        assertThatThrownBy(() -> run("old", run("new", ".dump"))).hasMessageContaining("convert-dates");
+        assertThatThrownBy(() -> run("new", run("old", ".dump a"))).hasMessageContaining("convert-dates");
+        assertThat(run("empty", run("old", ".dump") + form)).contains("explicit");
+        assertThat(run("copy", run("new", ".dump") + form)).contains("utc");
+        Path csv = Files.writeString(temp.resolve("b.csv"), "d\n4070926800000\n");
+        assertThatThrownBy(() -> run("new", ".import " + csv + " b")).hasMessageContaining("sorts before");
+    }
+
+    @Test
     void printsTextThatIsNotUtf8AsBytes() throws Exception {
         assertThat(run("source", "SELECT CAST(x'5a6feb' AS TEXT) AS v")).contains("x'5a6feb'");
     }

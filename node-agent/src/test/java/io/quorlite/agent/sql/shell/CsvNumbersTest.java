@@ -87,6 +87,9 @@ class CsvNumbersTest {
             REAL    | v;other/48.137;1,5       | 2 | is 48.137 with a decimal point
             REAL    | v;other/1,5/2.5          | 3 | is no number with the decimal mark ',', which '1,5' in line 2 has
             NUMERIC | v/12345678901234567.89   | 2 | would be rounded to 1.2345678901234568E16
+            DECIMAL | v/90071992547409.93      | 2 | would be rounded
+            REAL    | v;other/1,234;48.1375    | 2 | is 1234 with a decimal point
+            INTEGER | v;other/1.234;48.1375    | 2 | is 1.234 with a decimal point
             REAL    | v/9007199254740993       | 2 | would be rounded
             INTEGER | v/12345678901234567890   | 2 | would be rounded
             REAL    | v/1e-99999999999         | 2 | would be rounded to 0.0
