@@ -77,7 +77,7 @@ public final class SessionConnection implements Connection {
 
     @Override
     public PreparedStatement prepareStatement(String sql) throws SQLException {
-        return prepare(sql, GeneratedKeys.NONE);
+        return prepare(SpringDataSql.translateIfGeneratedDelete(sql), GeneratedKeys.NONE);
     }
 
     @Override

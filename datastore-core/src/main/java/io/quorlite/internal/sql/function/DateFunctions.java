@@ -31,6 +31,9 @@ final class DateFunctions {
     private static final Map<String, Integer> MONTHS = Map.of("YEAR", 12, "QUARTER", 3, "MONTH", 1);
     private static final Pattern WITH_OFFSET = Pattern.compile(".*:\\d\\d(\\.\\d+)? ?(Z|[+-]\\d\\d[:\\d]*)");
 
+    /** The limit on the characters of a format. The JDK builds a parser for each, and recurses for each bracket. */
+    private static final int FORMAT_CHARS_MAX = 200;
+
     private DateFunctions() {}
 
     static void addTo(Connection connection) throws SQLException {
@@ -43,17 +46,20 @@ final class DateFunctions {
                 "date_format",
                 2,
                 2,
-                call -> DateTimeFormatter.ofPattern(text(call, 1), Locale.ENGLISH)
+                call -> DateTimeFormatter.ofPattern(text(call, 1, FORMAT_CHARS_MAX), Locale.ENGLISH)
                         .format(date(call, 0)));
     }
 
     /** Reads an argument. A date is at midnight, and a time is on 1970-01-01. */
-    private static LocalDateTime date(SqlFunction call, int argument) throws SQLException {
+    private static LocalDateTime date(SqlFunction call, int argument) throws SQLException, SqlFailure {
         return read(call, argument, LocalDateTime.class);
     }
 
-    private static <T> T read(SqlFunction call, int argument, Class<T> type) throws SQLException {
+    private static <T> T read(SqlFunction call, int argument, Class<T> type) throws SQLException, SqlFailure {
         Object stored = call.argument(argument);
+        if (!(stored instanceof Number)) {
+            text(call, argument); // checks the length
+        }
         Object date = stored == null ? null : UtcDates.FORM.read(stored, type, null);
         if (date == null) {
             throw new DateTimeException("the text is empty");
@@ -65,7 +71,7 @@ final class DateFunctions {
      * Converts a date. The arguments are the date, the result's form ({@code date}, {@code time} or {@code timestamp}),
      * the date's zone, which an offset in its text overrides, and the result's zone.
      */
-    private static String convert(SqlFunction call) throws SQLException {
+    private static String convert(SqlFunction call) throws SQLException, SqlFailure {
         ZoneId from = ZoneId.of(text(call, 2));
         ZoneId to = ZoneId.of(text(call, 3));
         LocalDateTime date = date(call, 0);

@@ -5,6 +5,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.DateTimeException;
 import java.util.Locale;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.sqlite.Function;
 
@@ -20,12 +21,21 @@ final class DialectFunctions {
     /** The number of a value's characters that an error shows. */
     private static final int SHOWN_CHARS_MAX = 40;
 
+    /** The limit on the characters of a date, a number, a zone, a unit or a type. */
+    private static final int ARGUMENT_CHARS_MAX = 1_000;
+
+    /** The limit on the characters of a {@code LIKE} pattern. SQLite allows a pattern as many bytes. */
+    private static final int PATTERN_CHARS_MAX = 50_000;
+
+    /** The heap that a character takes in the three copies that are made while a function returns text. */
+    private static final long HEAP_BYTES_PER_CHAR = 3 * Character.BYTES;
+
     private DialectFunctions() {}
 
-    static void addTo(Connection connection) throws SQLException {
-        add(connection, "upper", 1, 1, call -> text(call, 0).toUpperCase(Locale.ROOT));
-        add(connection, "lower", 1, 1, call -> text(call, 0).toLowerCase(Locale.ROOT));
-        add(connection, "glob", 2, 2, call -> glob(text(call, 0), text(call, 1)));
+    static void addTo(Connection connection, DeterministicContext context) throws SQLException {
+        add(connection, "upper", 1, 1, call -> mapCase(call, context, letter -> letter.toUpperCase(Locale.ROOT)));
+        add(connection, "lower", 1, 1, call -> mapCase(call, context, letter -> letter.toLowerCase(Locale.ROOT)));
+        add(connection, "glob", 2, 2, call -> glob(text(call, 0, PATTERN_CHARS_MAX), text(call, 1)));
         DecimalFunctions.addTo(connection);
         DateFunctions.addTo(connection);
     }
@@ -54,8 +64,45 @@ final class DialectFunctions {
         Function.create(connection, "quorlite_" + name, function, arguments, Function.FLAG_DETERMINISTIC | DIRECT_ONLY);
     }
 
-    static String text(SqlFunction call, int argument) throws SQLException {
-        return String.valueOf(call.text(argument));
+    /** Returns a short argument, such as a date or a unit, as text. */
+    static String text(SqlFunction call, int argument) throws SQLException, SqlFailure {
+        return text(call, argument, ARGUMENT_CHARS_MAX);
+    }
+
+    /** Returns an argument as text, and fails if the text has more than {@code charsMax} characters. */
+    static String text(SqlFunction call, int argument, int charsMax) throws SQLException, SqlFailure {
+        String text = String.valueOf(call.text(argument));
+        if (text.length() > charsMax) {
+            throw dataError(
+                    "22001",
+                    "the argument " + shown(text) + " has " + text.length() + " characters, but is limited to "
+                            + charsMax + "; shorten it");
+        }
+        return text;
+    }
+
+    /** Maps each code point separately. On a whole string, the JDK takes quadratic time for some letters. */
+    private static String mapCase(SqlFunction call, DeterministicContext context, UnaryOperator<String> mapping)
+            throws SQLException, SqlFailure {
+        String text = String.valueOf(call.text(0));
+        checkMemory(context, text.length());
+        if (text.chars().allMatch(character -> character < 0x80)) {
+            return mapping.apply(text);
+        }
+        StringBuilder mapped = new StringBuilder(text.length());
+        for (int i = 0; i < text.length(); i = text.offsetByCodePoints(i, 1)) {
+            mapped.append(mapping.apply(Character.toString(text.codePointAt(i))));
+            if (mapped.length() > text.length()) {
+                checkMemory(context, mapped.length());
+            }
+        }
+        return mapped.toString();
+    }
+
+    /** Fails if a result exceeds the statement's memory limit. The result is garbage after SQLite has copied it. */
+    private static void checkMemory(DeterministicContext context, int chars) throws SqlFailure {
+        context.charge(HEAP_BYTES_PER_CHAR * chars);
+        context.release(HEAP_BYTES_PER_CHAR * chars);
     }
 
     static String shown(@Nullable Object value) {

@@ -78,7 +78,7 @@ public final class SqlFunctions implements AutoCloseable {
         // SQLite's results differ in the last bits, so a query would not find the values that writes have stored.
         functions.addMath(connection);
         functions.addExtensions(connection);
-        DialectFunctions.addTo(connection);
+        DialectFunctions.addTo(connection, deterministicContext);
         return functions;
     }
 

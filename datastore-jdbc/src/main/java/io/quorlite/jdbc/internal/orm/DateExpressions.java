@@ -7,6 +7,7 @@ import static io.quorlite.jdbc.internal.orm.Operands.nameOf;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -16,11 +17,13 @@ import org.hibernate.sql.ast.tree.SqlAstNode;
 import org.hibernate.sql.ast.tree.expression.Expression;
 import org.hibernate.sql.ast.tree.expression.Format;
 import org.hibernate.sql.ast.tree.expression.FunctionExpression;
+import org.hibernate.sql.ast.tree.expression.JdbcParameter;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The translation of a query's date expressions. Each has a {@link DateKind}, and is converted with the JVM's zone if
- * it meets a date of another kind. SQLite's own functions have no kind, so the dialect never converts their results.
+ * it meets a date of another kind. SQLite's own functions have no kind, except for {@code date}, {@code time} and
+ * {@code datetime} of a {@code Timestamp}.
  */
 final class DateExpressions {
     /** The statement's time in UTC, in the driver's form, which omits a fraction of zero. */
@@ -29,6 +32,10 @@ final class DateExpressions {
     private static final Pattern CURRENT =
             Pattern.compile("(current_|local_?|offset_)(date|time|timestamp|datetime)|(current_)?instant");
     private static final Set<String> CALENDAR_UNITS = Set.of("YEAR", "QUARTER", "MONTH", "WEEK", "DAY");
+
+    /** The kinds that SQLite's functions return for the local fields of a {@code Timestamp}. */
+    private static final Map<String, DateKind> PARTS =
+            Map.of("date", DateKind.DATE, "time", DateKind.TIME, "datetime", DateKind.LOCAL);
 
     private DateExpressions() {}
 
@@ -49,9 +56,16 @@ final class DateExpressions {
             DateKind kind = operandKind(argument(node, 2));
             return kind == DateKind.DATE && !CALENDAR_UNITS.contains(unitOf(node)) ? DateKind.LOCAL : kind;
         }
+        if (isPart(node) && kindOf(argument(node, 0)) == DateKind.TIMESTAMP) {
+            return PARTS.get(name);
+        }
         boolean isTyped =
                 name.isEmpty() || name.equals("cast") || CURRENT.matcher(name).matches();
         return isTyped ? DateKind.of(Operands.typeOf(node)) : null;
+    }
+
+    private static boolean isPart(SqlAstNode call) {
+        return PARTS.containsKey(nameOf(call)) && argumentsOf(call).size() == 1;
     }
 
     /** Returns the kind as which a date function reads an argument, which may be one of SQLite's own functions. */
@@ -85,9 +99,15 @@ final class DateExpressions {
         return first.inUtc && second.inUtc ? first : DateKind.LOCAL;
     }
 
-    /** Returns a date in another kind. Returns the expression itself if either kind is null. */
+    /**
+     * Returns a date in another kind. Returns an expression that is no date or parameter, or has no target kind,
+     * unchanged.
+     */
     static Expression convert(Expression value, @Nullable DateKind to) {
         DateKind from = kindOf(value);
+        if (from == null && to == DateKind.LOCAL) {
+            return bindLocally(value);
+        }
         if (from == null || to == null || (from.form.equals(to.form) && from.inUtc == to.inUtc)) {
             return value;
         }
@@ -121,6 +141,9 @@ final class DateExpressions {
         if (kind != null && CURRENT.matcher(nameOf(call)).matches()) {
             return now(kind);
         }
+        if (isPart(call)) {
+            return SqlTemplate.of(nameOf(call) + "(?1)", fieldsOf(bindLocally(argument(call, 0))));
+        }
         return switch (nameOf(call)) {
             case "timestampadd" -> add(call, Objects.requireNonNull(kind));
             case "timestampdiff" -> between(unitOf(call), argument(call, 1), argument(call, 2));
@@ -150,7 +173,35 @@ final class DateExpressions {
 
     /** Converts a date, or parses text. Text without an offset is in the JVM's zone. */
     private static Expression cast(Expression value, DateKind to) {
-        return kindOf(value) != null ? convert(value, to) : convert(value, DateKind.LOCAL, to);
+        return kindOf(value) != null ? convert(value, to) : convert(bindLocally(value), DateKind.LOCAL, to);
+    }
+
+    /** Makes a parameter without a date type bind an instant by its local fields. */
+    private static Expression bindLocally(Expression value) {
+        return kindOf(value) == null && Operands.resolved(value) instanceof JdbcParameter parameter
+                ? SqlTemplate.of("?1", walker -> ((QueryTranslator<?>) walker).renderLocally(parameter))
+                : value;
+    }
+
+    /**
+     * Adds a redundant range to the comparison of a date column with a timestamp, so that SQLite uses the index.
+     *
+     * @param lower the converted lower limit of the column; null if there is none
+     * @param upper the converted upper limit; null if there is none
+     */
+    static SqlAstNode narrow(
+            SqlAstNode comparison, Expression column, @Nullable Expression lower, @Nullable Expression upper) {
+        if (column.getColumnReference() == null || kindOf(column) != DateKind.DATE) {
+            return comparison;
+        }
+        SqlAstNode range = comparison;
+        if (lower != null && kindOf(lower) == DateKind.LOCAL) {
+            range = SqlTemplate.of("(?1>=substr(?2,1,10) and ?3)", column, lower, range);
+        }
+        if (upper != null && kindOf(upper) == DateKind.LOCAL) {
+            range = SqlTemplate.of("(?1<=substr(?2,1,10) and ?3)", column, upper, range);
+        }
+        return range;
     }
 
     /** Adds days and larger units to the fields of a date, and smaller units as elapsed time. */

@@ -1,14 +1,14 @@
 package io.quorlite.jdbc.internal.orm;
 
-import java.time.Instant;
+import io.quorlite.jdbc.internal.value.JavaTypes;
 import java.time.LocalDate;
-import java.time.LocalDateTime;
 import java.time.LocalTime;
-import java.time.OffsetDateTime;
 import java.time.OffsetTime;
 import java.time.ZoneId;
-import java.time.ZonedDateTime;
+import java.time.temporal.Temporal;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.hibernate.metamodel.mapping.JdbcMapping;
 import org.hibernate.type.SqlTypes;
 import org.jspecify.annotations.Nullable;
@@ -24,14 +24,11 @@ enum DateKind {
     /** A {@code Timestamp}, {@code Date} or {@code Calendar}, whose fields are those in the JVM's zone. */
     TIMESTAMP("timestamp", true);
 
-    private static final Map<Class<?>, DateKind> OF_CLASS = Map.of(
-            LocalDate.class, DATE,
-            LocalTime.class, TIME,
-            OffsetTime.class, UTC_TIME,
-            LocalDateTime.class, LOCAL,
-            Instant.class, INSTANT,
-            OffsetDateTime.class, INSTANT,
-            ZonedDateTime.class, INSTANT);
+    /** The kinds of the driver's classes in {@code java.time}. The kind of any other class depends on its column. */
+    private static final Map<Class<?>, DateKind> OF_CLASS = Stream.concat(
+                    JavaTypes.INSTANTS.stream(), JavaTypes.LOCALS.stream())
+            .filter(Temporal.class::isAssignableFrom)
+            .collect(Collectors.toUnmodifiableMap(type -> type, DateKind::ofTemporal));
 
     /** The kind of a class that is not in {@code java.time}, by its code in {@link SqlTypes}. */
     static final Map<Integer, DateKind> OF_SQL_TYPE = Map.ofEntries(
@@ -56,6 +53,13 @@ enum DateKind {
     DateKind(String form, boolean inUtc) {
         this.form = form;
         this.inUtc = inUtc;
+    }
+
+    private static DateKind ofTemporal(Class<?> type) {
+        if (JavaTypes.INSTANTS.contains(type)) {
+            return type == OffsetTime.class ? UTC_TIME : INSTANT;
+        }
+        return type == LocalDate.class ? DATE : type == LocalTime.class ? TIME : LOCAL;
     }
 
     /** Returns the kind of a type, or null if Hibernate does not store it as a date or time. */

@@ -1,10 +1,13 @@
 package io.quorlite.jdbc.internal.orm;
 
+import io.quorlite.jdbc.internal.metadata.ColumnTypes;
 import io.quorlite.jdbc.internal.value.DeclaredDecimals;
 import java.math.BigDecimal;
 import java.sql.CallableStatement;
+import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
+import java.sql.SQLDataException;
 import java.sql.SQLException;
 import java.sql.Statement;
 import org.hibernate.metamodel.mapping.JdbcMapping;
@@ -17,16 +20,19 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The type of one decimal column, which rounds the values that an entity writes. The scale comes from the schema,
- * because a mapping often names none. It is read at the first write, when all migrations have run. Thread-safe.
+ * because a mapping often names none. It is read at the first write, when all migrations have run. That write also
+ * scans the column, because an update writes all attributes, and must not round one that it only read. Thread-safe.
  */
 final class DecimalColumn extends DecimalJdbcType {
     private static final long serialVersionUID = 1;
 
-    private final String typeQuery;
+    private final String table;
+    private final String column;
     private volatile @Nullable String declaredType;
 
-    DecimalColumn(String typeQuery) {
-        this.typeQuery = typeQuery;
+    DecimalColumn(String table, String column) {
+        this.table = table;
+        this.column = column;
     }
 
     /** Returns whether a type is Hibernate's own for a {@code BigDecimal} in a decimal column. */
@@ -67,14 +73,36 @@ final class DecimalColumn extends DecimalJdbcType {
         String type = declaredType;
         if (type == null) {
             try (Statement query = write.getConnection().createStatement();
-                    ResultSet row = query.executeQuery(typeQuery)) {
+                    ResultSet row = query.executeQuery(typeQuery(table, column))) {
                 if (!row.next()) {
                     return ""; // the write reports the missing column
                 }
                 type = row.getString(1);
             }
+            if (DeclaredDecimals.hasScale(type)) {
+                requireRoundedValues(write.getConnection(), type);
+            }
             declaredType = type;
         }
         return type;
+    }
+
+    private void requireRoundedValues(Connection connection, String type) throws SQLException {
+        int scale = ColumnTypes.decimalScale(type);
+        String suspects = "typeof(%1$s) = 'real' AND %1$s <> round(%1$s, %2$s)".formatted(column, scale);
+        try (Statement query = connection.createStatement();
+                ResultSet rows = query.executeQuery("SELECT %s FROM %s WHERE %s".formatted(column, table, suspects))) {
+            while (rows.next()) {
+                BigDecimal value = rows.getBigDecimal(1); // has no noise
+                if (value.stripTrailingZeros().scale() > scale) {
+                    throw new SQLDataException(
+                            ("cannot write %1$s.%2$s: it holds %3$s, which an update of that row would round to the type %4$s;"
+                                            + " give the column a larger scale, or round its values with"
+                                            + " UPDATE %1$s SET %2$s = quorlite_decimal(%2$s, 'round', %5$s) WHERE %6$s")
+                                    .formatted(table, column, value.toPlainString(), type, scale, suspects),
+                            "22003");
+                }
+            }
+        }
     }
 }

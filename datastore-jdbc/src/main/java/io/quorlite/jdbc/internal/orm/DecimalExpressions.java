@@ -6,11 +6,14 @@ import static io.quorlite.jdbc.internal.orm.Operands.nameOf;
 
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.stream.Stream;
+import org.hibernate.metamodel.mapping.SelectableMapping;
 import org.hibernate.metamodel.mapping.SqlTypedMapping;
-import org.hibernate.query.sqm.sql.internal.SqmParameterInterpretation;
+import org.hibernate.sql.ast.spi.SqlAppender;
 import org.hibernate.sql.ast.tree.SqlAstNode;
 import org.hibernate.sql.ast.tree.expression.AggregateFunctionExpression;
 import org.hibernate.sql.ast.tree.expression.BinaryArithmeticExpression;
@@ -66,15 +69,44 @@ record DecimalExpressions(
 
     /** Returns an argument for a decimal function, which has lost no digits to a double. */
     private Expression exact(Expression node) {
-        Expression value =
-                node instanceof SqmParameterInterpretation parameter ? parameter.getResolvedExpression() : node;
+        Expression value = Operands.resolved(node);
         if (value instanceof Literal literal && literal.getLiteralValue() instanceof Number number) {
             return SqlTemplate.of("'" + number + "'");
         }
         if (value instanceof JdbcParameter parameter && isDecimal(parameter)) {
             return asText.apply(parameter);
         }
-        return Objects.requireNonNullElse(compute(node), node);
+        Expression computed = compute(node);
+        return computed == null ? withoutNoise(node) : computed;
+    }
+
+    /** Returns a value that comes from one decimal column as the driver reads it, and any other value unchanged. */
+    private static Expression withoutNoise(Expression node) {
+        if (node instanceof Distinct rows) {
+            return SqlTemplate.of("distinct ?1", withoutNoise(rows.getExpression()));
+        }
+        List<SelectableMapping> columns = columnsOf(node).distinct().toList();
+        if (columns.size() != 1 || !isDecimal(node)) {
+            return node;
+        }
+        String type = DecimalColumn.typeQuery(
+                Objects.toString(columns.get(0).getContainingTableExpression(), ""),
+                columns.get(0).getSelectionExpression());
+        SqlAstNode verbatim = walker -> ((SqlAppender) walker).appendSql(type);
+        String read = "quorlite_decimal_read(?1,(?2))";
+        // Most values have no noise, and skip the call.
+        return SqlTemplate.of(
+                node.getColumnReference() == null ? read : "iif(?1=round(?1," + scaleOf(node) + "),?1," + read + ")",
+                node,
+                verbatim);
+    }
+
+    private static Stream<SelectableMapping> columnsOf(SqlAstNode node) {
+        return node instanceof Expression value
+                        && value.getColumnReference() != null
+                        && value.getExpressionType() instanceof SelectableMapping column
+                ? Stream.of(column)
+                : Operands.termsOf(node).flatMap(DecimalExpressions::columnsOf);
     }
 
     /** Returns a computed decimal as text, or null for any other expression. */

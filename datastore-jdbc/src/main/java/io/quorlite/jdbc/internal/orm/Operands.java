@@ -5,6 +5,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.hibernate.metamodel.mapping.JdbcMapping;
 import org.hibernate.metamodel.mapping.JdbcMappingContainer;
+import org.hibernate.query.sqm.sql.internal.SqmParameterInterpretation;
 import org.hibernate.sql.ast.tree.SqlAstNode;
 import org.hibernate.sql.ast.tree.expression.BinaryArithmeticExpression;
 import org.hibernate.sql.ast.tree.expression.CaseSearchedExpression;
@@ -48,6 +49,11 @@ final class Operands {
 
     static Expression argument(SqlAstNode call, int index) {
         return (Expression) argumentsOf(call).get(index);
+    }
+
+    /** Returns the JDBC parameter for a query's parameter, and any other expression unchanged. */
+    static Expression resolved(Expression node) {
+        return node instanceof SqmParameterInterpretation parameter ? parameter.getResolvedExpression() : node;
     }
 
     /** Returns the type that Hibernate gives an expression, or null if it has none or several columns. */

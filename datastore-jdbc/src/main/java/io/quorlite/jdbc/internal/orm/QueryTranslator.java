@@ -2,6 +2,14 @@ package io.quorlite.jdbc.internal.orm;
 
 import static io.quorlite.jdbc.internal.orm.DateExpressions.kindOf;
 
+import io.quorlite.jdbc.internal.value.JavaTypes;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
+import java.time.temporal.ChronoField;
+import java.time.temporal.Temporal;
+import java.util.Calendar;
+import java.util.Date;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +48,7 @@ import org.hibernate.sql.ast.tree.select.QuerySpec;
 import org.hibernate.sql.ast.tree.select.SelectStatement;
 import org.hibernate.sql.ast.tree.update.Assignment;
 import org.hibernate.sql.exec.spi.JdbcOperation;
+import org.hibernate.sql.exec.spi.JdbcParameterBinding;
 import org.hibernate.sql.model.ast.ColumnValueParameter;
 import org.hibernate.sql.model.ast.ColumnWriteFragment;
 import org.hibernate.sql.model.ast.TableMutation;
@@ -101,6 +110,25 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
             });
         };
         return SqlTemplate.of("?1", marker);
+    }
+
+    /** Renders a parameter that binds an instant as a local date and time. */
+    void renderLocally(JdbcParameter parameter) {
+        appendSql('?');
+        getParameterBinders().add((sql, position, values, context) -> {
+            JdbcParameterBinding binding = values.getBinding(parameter);
+            Object value = binding == null ? null : binding.getBindValue();
+            if (value instanceof Date date && !JavaTypes.LOCALS.contains(date.getClass())) {
+                value = date.toInstant();
+            } else if (value instanceof Calendar calendar) {
+                value = calendar.toInstant();
+            }
+            if (value instanceof Temporal time && time.isSupported(ChronoField.INSTANT_SECONDS)) {
+                sql.setObject(position, LocalDateTime.ofInstant(Instant.from(time), ZoneId.systemDefault()));
+            } else {
+                parameter.getParameterBinder().bindParameterValue(sql, position, values, context);
+            }
+        });
     }
 
     private Expression over(Over<?> window, Expression aggregate) {
@@ -256,7 +284,22 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
                 right instanceof Any any ? any.getSubquery() : right instanceof Every all ? all.getSubquery() : null;
         List<Expression> sides = conversions.align(List.of(left, rows == null ? right : rows));
         String pattern = rows == null ? "?1" + operator.sqlText() + "?2" : quantified(operator, right instanceof Every);
-        new SqlTemplate(pattern, sides, null).accept(this);
+        SqlAstNode comparison = new SqlTemplate(pattern, sides, null);
+        if (rows == null) {
+            comparison = narrow(comparison, left, operator, sides.get(1));
+            comparison = narrow(comparison, right, operator.invert(), sides.get(0));
+        }
+        comparison.accept(this);
+    }
+
+    private static SqlAstNode narrow(
+            SqlAstNode comparison, Expression column, ComparisonOperator operator, Expression limit) {
+        return switch (operator) {
+            case EQUAL -> DateExpressions.narrow(comparison, column, limit, limit);
+            case GREATER_THAN, GREATER_THAN_OR_EQUAL -> DateExpressions.narrow(comparison, column, limit, null);
+            case LESS_THAN, LESS_THAN_OR_EQUAL -> DateExpressions.narrow(comparison, column, null, limit);
+            default -> comparison;
+        };
     }
 
     /** Emulates {@code ALL} and {@code ANY}. The superclass swaps their operands. */
@@ -276,8 +319,12 @@ final class QueryTranslator<T extends JdbcOperation> extends SQLiteSqlAstTransla
     public void visitBetweenPredicate(BetweenPredicate range) {
         List<Expression> sides =
                 conversions.align(List.of(range.getExpression(), range.getLowerBound(), range.getUpperBound()));
-        super.visitBetweenPredicate(new BetweenPredicate(
+        SqlAstNode between = walker -> super.visitBetweenPredicate(new BetweenPredicate(
                 sides.get(0), sides.get(1), sides.get(2), range.isNegated(), range.getExpressionType()));
+        (range.isNegated()
+                        ? between
+                        : DateExpressions.narrow(between, range.getExpression(), sides.get(1), sides.get(2)))
+                .accept(this);
     }
 
     @Override

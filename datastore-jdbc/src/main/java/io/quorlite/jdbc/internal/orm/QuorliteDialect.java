@@ -59,7 +59,8 @@ final class QuorliteDialect extends SQLiteDialect {
     }
 
     DecimalColumn decimalColumn(String table, String column) {
-        return decimalColumns.computeIfAbsent(DecimalColumn.typeQuery(table, column), DecimalColumn::new);
+        return decimalColumns.computeIfAbsent(
+                DecimalColumn.typeQuery(table, column), key -> new DecimalColumn(table, column));
     }
 
     @Override

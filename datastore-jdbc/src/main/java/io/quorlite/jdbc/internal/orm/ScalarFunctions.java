@@ -85,12 +85,17 @@ final class ScalarFunctions {
         SqlAstNode escape = like.getEscapeCharacter() == null ? SqlTemplate.of("''") : like.getEscapeCharacter();
         String pattern = like.isCaseSensitive()
                 ? "?1%s glob quorlite_glob(?2,?3)"
-                : "quorlite_lower(?1)%s glob quorlite_glob(quorlite_lower(?2),quorlite_lower(?3))";
+                : folded("?1") + "%s glob quorlite_glob(" + folded("?2") + "," + folded("?3") + ")";
         return SqlTemplate.of(
                 pattern.formatted(like.isNegated() ? " not" : ""),
                 like.getMatchExpression(),
                 like.getPattern(),
                 escape);
+    }
+
+    /** Returns the SQL for a text in lower case, with one form of the Greek sigma. */
+    private static String folded(String text) {
+        return "replace(quorlite_lower(" + text + "),char(962),char(963))";
     }
 
     /** Returns a divisor that fails if it is zero. SQLite's quotient would be NULL. */

@@ -1,7 +1,8 @@
 package io.quorlite.jdbc.internal.orm;
 
+import static io.quorlite.jdbc.internal.SpringDataSql.translate;
+
 import java.util.function.Function;
-import java.util.regex.Pattern;
 import org.springframework.data.domain.Sort;
 import org.springframework.data.relational.core.dialect.Dialect;
 import org.springframework.data.relational.core.dialect.RenderContextFactory;
@@ -10,15 +11,12 @@ import org.springframework.data.relational.core.sql.render.SelectRenderContext;
 import org.springframework.data.relational.core.sql.render.SqlRenderer;
 
 /**
- * The translation of {@code LIKE} and {@code UPPER} in the queries that Spring Data JDBC generates. SQLite's
- * {@code LIKE} would ignore case and Spring Data's escape character, and its {@code UPPER} knows only ASCII.
+ * The hook that applies {@link io.quorlite.jdbc.internal.SpringDataSql} to the queries that Spring Data JDBC generates.
  *
  * <p>Spring Data lets a dialect only append to the select list and to the whole query. So this class turns the clauses
  * between those two places into a comment, and appends their translation.
  */
 final class TextQueries implements SelectRenderContext {
-    private static final Pattern LIKE = Pattern.compile(" LIKE (:\\w+|UPPER\\(:\\w+\\))");
-
     private final SelectRenderContext standard;
     private final SqlRenderer renderer;
 
@@ -26,10 +24,6 @@ final class TextQueries implements SelectRenderContext {
     TextQueries(Dialect untranslated) {
         standard = untranslated.getSelectContext();
         renderer = SqlRenderer.create(new RenderContextFactory(untranslated).createRenderContext());
-    }
-
-    private static String translate(String sql) {
-        return LIKE.matcher(sql).replaceAll(" GLOB quorlite_glob($1, char(92))").replace("UPPER(", "quorlite_upper(");
     }
 
     /** Returns the SQL after the select list. */

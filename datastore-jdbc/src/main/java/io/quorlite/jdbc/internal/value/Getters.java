@@ -81,8 +81,9 @@ public interface Getters extends ResultSet {
         if (value == null) {
             return null;
         }
-        BigDecimal number = Numbers.decimal(value);
         int scale = declaredScale(column);
+        BigDecimal stored = Numbers.decimal(value);
+        BigDecimal number = value instanceof Double ? DeclaredDecimals.withoutNoise(stored, scale) : stored;
         return value instanceof Number && scale > number.scale() ? number.setScale(scale) : number;
     }
 

@@ -18,13 +18,18 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
+import java.util.ArrayList;
 import java.util.Date;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TimeZone;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import javax.sql.DataSource;
 import org.hibernate.JDBCException;
+import org.hibernate.Session;
 import org.hibernate.SessionFactory;
 import org.hibernate.annotations.CreationTimestamp;
 import org.hibernate.annotations.CurrentTimestamp;
@@ -37,8 +42,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.data.jdbc.core.JdbcAggregateTemplate;
 import org.springframework.data.jdbc.repository.config.AbstractJdbcConfiguration;
+import org.springframework.data.jdbc.repository.config.EnableJdbcRepositories;
+import org.springframework.data.jdbc.repository.query.Modifying;
+import org.springframework.data.jdbc.repository.query.Query;
+import org.springframework.data.repository.Repository;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
+import org.springframework.jdbc.support.JdbcTransactionManager;
 
 /** Tests the Hibernate dialect with the server's functions, in New York and with a JDBC time zone in Tokyo. */
 @Full
@@ -132,6 +142,13 @@ class DialectTest {
     private static String select(String expression) {
         return outcome(() -> factory.fromTransaction(
                 session -> session.createQuery("select " + expression + " from Item", Object.class)
+                        .getSingleResult()));
+    }
+
+    private static String select(String expression, Object parameter) {
+        return outcome(() -> factory.fromTransaction(
+                session -> session.createQuery("select " + expression + " from Item", Object.class)
+                        .setParameter("p", parameter)
                         .getSingleResult()));
     }
 
@@ -311,6 +328,106 @@ class DialectTest {
     }
 
     @Test
+    void limitsTheArgumentsOfFunctions() {
+        assertSoftly(softly -> """
+                quorlite_date_format('2020-01-01', replicate('-', 201))
+                quorlite_date_format(padr('2020-01-01', 1001), 'y')
+                quorlite_date('2020-01-01', 'date', replicate('a', 1001), 'Z')
+                quorlite_date_add('2020-01-01', 1, replicate('a', 1001))
+                quorlite_decimal_store(1, replicate('a', 1001), 2)
+                quorlite_cast(padr('true', 1001), 'boolean')
+                quorlite_glob(replicate('*', 50001), '')""".lines()
+                .forEach(call -> softly.assertThatThrownBy(() -> sql.queryForList("SELECT " + call), call)
+                        .hasStackTraceContaining("is limited to")));
+    }
+
+    @Test
+    void mapsTheCaseOfEachLetterSeparately() {
+        assertResults("""
+                lower('ΟΔΟΣ') -> οδοσ
+                upper('Straße 𐐨') -> STRASSE 𐐀
+                'ΟΔΟΣΑ' ilike 'ΟΔΟΣ%' and 'ΟΔΟΣ' ilike 'οδος'""");
+    }
+
+    @Test
+    void takesTheDayOfALegacyDateInTheLocalZone() {
+        assertResults("""
+                date(legacy) -> 2021-03-13
+                time(legacy) -> 20:00:00
+                datetime(legacy) -> 2021-03-13 20:00:00
+                date(expires) -> 2021-03-14""");
+        Date legacy = new Item().legacy;
+        assertThat(select("date(legacy) = :p", LocalDate.parse("2021-03-13"))).isEqualTo("true");
+        assertThat(select("datetime(legacy) = :p", legacy)).isEqualTo("true");
+        assertThat(select("datetime(legacy) = :p", legacy.toInstant())).isEqualTo("true");
+        assertThat(select("cast(:p as date)", legacy)).isEqualTo("2021-03-13");
+        assertThat(select("date(:p)", legacy)).isEqualTo("2021-03-13");
+    }
+
+    @Test
+    void usesTheIndexOfADateThatMeetsATimestamp() {
+        assertResults("""
+                born < {ts '2020-01-31 00:00:01'} and not born < {ts '2020-01-31 00:00:00'}
+                born >= {ts '2020-01-31 00:00:00'} and not born >= {ts '2020-01-31 00:00:01'}
+                {ts '2020-01-30 23:00:00'} < born and born <> {ts '2020-01-31 00:00:01'}
+                born between {ts '2020-01-31 00:00:00'} and {ts '2020-01-31 00:00:00'}
+                born not between {ts '2020-01-31 00:00:01'} and current_timestamp""");
+        sql.execute("CREATE INDEX item_born ON item(born)");
+        for (String condition : List.of(
+                "born < current_timestamp",
+                "local datetime <= born",
+                "born between local datetime and current_timestamp")) {
+            List<String> statements = new ArrayList<>();
+            UnaryOperator<String> recorder = statement -> {
+                statements.add(statement);
+                return statement;
+            };
+            try (Session session =
+                    factory.withOptions().statementInspector(recorder).openSession()) {
+                session.createQuery("select name from Item where " + condition, String.class)
+                        .list();
+            }
+            assertThat(sql.queryForList("EXPLAIN QUERY PLAN " + statements.get(0))
+                            .toString())
+                    .contains("USING INDEX item_born");
+        }
+    }
+
+    @Test
+    void removesTheNoiseOfADoubleAtTheDeclaredScale() {
+        sql.execute("UPDATE item SET price = 0.1 + 0.2");
+        assertResults("""
+                price -> 0.30
+                sum(price) -> 0.30
+                sum(distinct price) -> 0.30
+                max(price) -> 0.30
+                price * 3 -> 0.90""");
+        sql.execute("UPDATE item SET price = 10000000000000.01");
+        assertResults("price -> 10000000000000.01\nsum(price) -> 10000000000000.01");
+        sql.execute("UPDATE item SET price = 0.0375");
+        assertResults("price -> 0.0375\nsum(price) -> 0.0375");
+    }
+
+    @Test
+    void refusesToWriteAColumnWhoseStoredValuesExceedItsScale() {
+        DataSource database = store.databases().dataSource("unrounded");
+        JdbcTemplate old = new JdbcTemplate(database);
+        old.execute("CREATE TABLE rate(id INTEGER PRIMARY KEY, factor NUMERIC(38, 2), exact TEXT);"
+                + "INSERT INTO rate VALUES (1, 0.1 + 0.2, '1'), (2, 0.0375, '1')");
+        try (SessionFactory rates = start(database, Rate.class, "none")) {
+            Runnable edit = () -> rates.inTransaction(session -> session.find(Rate.class, 2).exact = BigDecimal.TEN);
+            String remedy = "UPDATE Rate SET factor = quorlite_decimal(factor, 'round', 2)";
+
+            assertThatThrownBy(edit::run).hasMessageContaining("0.0375").hasMessageContaining(remedy);
+
+            old.execute(remedy + " WHERE id = 2");
+            edit.run();
+            assertThat(old.queryForObject("SELECT factor || ' ' || exact FROM rate WHERE id = 2", String.class))
+                    .isEqualTo("0.04 10");
+        }
+    }
+
+    @Test
     void keepsTheFunctionsOutOfSchemas() {
         assertThatThrownBy(() -> sql.execute("CREATE INDEX lower_name ON item(quorlite_lower(name))"))
                 .hasStackTraceContaining("unsafe use of quorlite_lower");
@@ -343,6 +460,49 @@ class DialectTest {
             assertThatThrownBy(() -> visits.findById(1, Visit.class)).hasStackTraceContaining("convert-dates");
             assertThatThrownBy(() -> visits.insert(new Visit(2, Instant.EPOCH)))
                     .hasStackTraceContaining("convert-dates");
+        }
+    }
+
+    record Note(@org.springframework.data.annotation.Id int id, String name, Set<Tag> tags) {}
+
+    record Tag(String label) {}
+
+    interface Notes extends Repository<Note, Integer> {
+        int deleteByNameStartingWith(String prefix);
+
+        int deleteByNameIgnoreCase(String name);
+
+        @Modifying
+        @Query("DELETE FROM note WHERE name LIKE :pattern")
+        int deleteAsWritten(String pattern);
+    }
+
+    @EnableJdbcRepositories(considerNestedRepositories = true)
+    static class Repositories extends AbstractJdbcConfiguration {}
+
+    @Test
+    void springDataJdbcTranslatesDerivedDeletesButNotHandWrittenOnes() {
+        DataSource database = store.databases().dataSource("notes");
+        JdbcTemplate rows = new JdbcTemplate(database);
+        rows.execute("""
+                CREATE TABLE note(id INTEGER PRIMARY KEY, name TEXT);
+                CREATE TABLE tag(note REFERENCES note, label TEXT);
+                INSERT INTO note(name) VALUES ('tmp-1'), ('TMP-keep'), ('Émile'), ('a_b'), ('axb');
+                INSERT INTO tag SELECT id, name FROM note WHERE id < 3""");
+        try (var beans = new AnnotationConfigApplicationContext()) {
+            beans.registerBean(NamedParameterJdbcTemplate.class, () -> new NamedParameterJdbcTemplate(database));
+            beans.registerBean("transactionManager", JdbcTransactionManager.class, database);
+            beans.register(Repositories.class);
+            beans.refresh();
+            Notes notes = beans.getBean(Notes.class);
+
+            notes.deleteByNameStartingWith("tmp");
+            notes.deleteByNameStartingWith("a_");
+            notes.deleteByNameIgnoreCase("émile");
+
+            assertThat(rows.queryForList("SELECT name FROM note", String.class)).containsExactly("TMP-keep", "axb");
+            assertThat(rows.queryForList("SELECT label FROM tag", String.class)).containsExactly("TMP-keep");
+            assertThat(notes.deleteAsWritten("AX%")).isOne();
         }
     }
 }
