@@ -76,6 +76,8 @@ class LiquibaseRebuildTest {
                 "COLLATE       | CREATE TABLE t(id INTEGER PRIMARY KEY, a TEXT COLLATE NOCASE)",
                 "ON DELETE     | CREATE TABLE p(id INTEGER PRIMARY KEY); CREATE TABLE t(a INT, CONSTRAINT k FOREIGN KEY (a) REFERENCES p(id) ON DELETE SET NULL)",
                 "WHERE         | CREATE TABLE t(a INT); CREATE UNIQUE INDEX i ON t(a) WHERE a > 0",
+                "WITHOUT ROWID | CREATE TABLE t(a INT NOT NULL PRIMARY KEY) WITHOUT ROWID",
+                "expression index i | CREATE TABLE t(a TEXT); CREATE INDEX i ON t(lower(a))",
                 "TRIGGER added | CREATE TABLE t(a INT); " + TRIGGER
             })
     void addColumnFailsInsteadOfLosingPartOfTheDefinition(String lost, String schema) {

@@ -39,9 +39,16 @@ final class LiquibaseGuard {
             "STRICT",
             "UNIQUE",
             "UPDATE",
-            "WHERE");
+            "WHERE",
+            "WITHOUT");
 
-    private static final Set<String> AFTER_ON = Set.of("CONFLICT", "DELETE", "UPDATE");
+    /** The names, for a message, of the clauses that have two words. */
+    private static final Map<String, String> FULL_NAMES =
+            Map.of("CONFLICT", "ON CONFLICT", "DELETE", "ON DELETE", "UPDATE", "ON UPDATE", "WITHOUT", "WITHOUT ROWID");
+
+    private static final String EXPRESSION_INDEXES =
+            "SELECT DISTINCT list.name FROM pragma_index_list(?, 'main') AS list,"
+                    + " pragma_index_info(list.name, 'main') AS part WHERE part.cid = -2";
 
     private final SqlWriter writer;
 
@@ -89,7 +96,10 @@ final class LiquibaseGuard {
         }
     }
 
-    /** Returns the triggers of a table, and each occurrence of a clause in the table and its indexes. */
+    /**
+     * Returns the triggers and expression indexes of a table, and each occurrence of a clause in the table and its
+     * indexes.
+     */
     private List<String> clauses(String table) throws SQLException {
         List<String> found = new ArrayList<>();
         for (@Nullable Object[] row : definitions(table)) {
@@ -100,19 +110,23 @@ final class LiquibaseGuard {
             for (SqlTokens tokens = new SqlTokens(String.valueOf(row[2])); tokens.next(); ) {
                 String word = tokens.word();
                 if (CLAUSES.contains(word)) {
-                    found.add(AFTER_ON.contains(word) ? "ON " + word : word);
+                    found.add(FULL_NAMES.getOrDefault(word, word));
                 }
             }
+        }
+        for (@Nullable Object[] row : query(EXPRESSION_INDEXES, table)) {
+            found.add("expression index " + row[0]);
         }
         return found;
     }
 
     private List<@Nullable Object[]> definitions(String table) throws SQLException {
+        return query("SELECT type, name, sql FROM main.sqlite_schema WHERE tbl_name = ? COLLATE NOCASE", table);
+    }
+
+    private List<@Nullable Object[]> query(String sql, String table) throws SQLException {
         RowSink.Buffer rows = new RowSink.Buffer(SessionMemory.unlimited());
-        writer.run(
-                "SELECT type, name, sql FROM main.sqlite_schema WHERE tbl_name = ? COLLATE NOCASE",
-                List.of(SqlValue.of(table)),
-                rows);
+        writer.run(sql, List.of(SqlValue.of(table)), rows);
         return Objects.requireNonNull(rows.rows()).rows();
     }
 }
