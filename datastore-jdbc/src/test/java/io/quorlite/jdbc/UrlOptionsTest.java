@@ -45,7 +45,7 @@ class UrlOptionsTest {
         new SQLiteConfig().toProperties().forEach((name, value) -> options.put(name.toString(), value.toString()));
 
         assertThat(DriverOptions.extract(options)).isEqualTo(DriverOptions.of(Map.of("date_class", "integer")));
-        assertThat(options).containsOnlyKeys("password");
+        assertThat(options).containsOnlyKeys("password", "create");
     }
 
     @ParameterizedTest

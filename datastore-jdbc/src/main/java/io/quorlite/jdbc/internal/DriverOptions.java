@@ -123,18 +123,18 @@ public record DriverOptions(Transaction transaction, ConnectionDates dates, List
         if (foreignKeys != null) {
             transaction = transaction.foreignKeys(foreignKeys).guardDrops(!foreignKeys);
         }
+        boolean modeIsStated = isStated(options, "mode", "open_mode");
         String mode = choice(options, "mode", "rwc", "rw", "ro");
         int openMode = Objects.requireNonNullElse(integer(options, "open_mode"), OPEN_CREATE);
-        if (!mode.equals("rwc") || (openMode & OPEN_CREATE) == 0) {
-            options.putIfAbsent("create", "false");
+        if (modeIsStated) {
+            options.putIfAbsent("create", String.valueOf(mode.equals("rwc") && (openMode & OPEN_CREATE) != 0));
         }
         return transaction.readOnly(mode.equals("ro") || (openMode & OPEN_READONLY) != 0);
     }
 
     private static ConnectionDates dates(Map<String, String> options) {
         // As in sqlite-jdbc, a precision or a format without a class refers to the class integer.
-        boolean refined = Stream.of("date_precision", "date_string_format")
-                .anyMatch(name -> !options.getOrDefault(name, "").isBlank());
+        boolean refined = isStated(options, "date_precision", "date_string_format");
         String dateClass = refined
                 ? choice(options, "date_class", "integer", "real", "text", "iso")
                 : choice(options, "date_class", "utc", "integer", "real", "text", "iso", "shell");
@@ -156,6 +156,10 @@ public record DriverOptions(Transaction transaction, ConnectionDates dates, List
                         Request.Dates.EXPLICIT,
                         new DateStorage(DateClass.valueOf(dateClass.toUpperCase(Locale.ROOT)), seconds, pattern));
         };
+    }
+
+    private static boolean isStated(Map<String, String> options, String... names) {
+        return Stream.of(names).anyMatch(name -> !options.getOrDefault(name, "").isBlank());
     }
 
     /** Removes an option, and returns its value. Returns null if the option is missing or, as in sqlite-jdbc, empty. */

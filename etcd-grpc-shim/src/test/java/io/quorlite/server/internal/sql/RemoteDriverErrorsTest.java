@@ -113,15 +113,23 @@ class RemoteDriverErrorsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "?mode=rwc", "?open_mode=6"})
+    @ValueSource(strings = {"", "?mode=rw", "?open_mode=2", "?mode=rwc&create=false"})
     void createsDatabaseOnlyWithCreateOption(String options) throws Exception {
         String url = "jdbc:quorlite://127.0.0.1:" + server.port() + "/shpo";
         SQLException failure = refused(url + options);
         assertThat(failure.getSQLState()).isEqualTo("3D000");
-        assertThat(failure.getMessage()).contains("create=true", "node-agent sql --create shpo");
+        assertThat(refused(url).getMessage()).contains("create=true", "node-agent sql --create shpo");
         assertThat(temp).isEmptyDirectory();
         DriverManager.getConnection(url + "?create=true").close();
         DriverManager.getConnection(url + options).close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"?mode=rwc", "?open_mode=6"})
+    void createsDatabaseIfTheModeSaysSo(String options) throws Exception {
+        String url = "jdbc:quorlite://127.0.0.1:" + server.port() + "/shop";
+        DriverManager.getConnection(url + options).close();
+        DriverManager.getConnection(url).close();
     }
 
     @Test
