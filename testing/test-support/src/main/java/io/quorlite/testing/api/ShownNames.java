@@ -2,6 +2,7 @@ package io.quorlite.testing.api;
 
 import java.io.IOException;
 import java.lang.reflect.Field;
+import java.lang.reflect.Member;
 import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +21,8 @@ import java.util.stream.Stream;
  * Type}. Overloads share a name.
  *
  * <p>An example such as {@code store.databases().names()} uses a type without naming it. A member therefore counts if
- * the manual has its name, and its type is either named or in the signature of another member that counts.
+ * the manual has its name, and its type is either named or in the signature of another member that counts. The type of
+ * such a member counts too.
  */
 public final class ShownNames {
     /** The list for the previous release, relative to the project's root. */
@@ -53,12 +55,12 @@ public final class ShownNames {
             Class<?> type = used.remove();
             for (Field field : type.getFields()) {
                 if (api.contains(field.getDeclaringClass()) && has(code, field.getName())) {
-                    shown.add(nameOf(field.getDeclaringClass().getName()) + "." + field.getName());
+                    addWithType(shown, field);
                 }
             }
             for (Method method : type.getMethods()) {
                 if (api.contains(method.getDeclaringClass()) && isMethod(code, method.getName())) {
-                    shown.add(nameOf(method.getDeclaringClass().getName()) + "." + method.getName());
+                    addWithType(shown, method);
                     api.stream()
                             .filter(other -> has(method.toGenericString(), other.getName()) && seen.add(other))
                             .forEach(used::add);
@@ -66,6 +68,12 @@ public final class ShownNames {
             }
         }
         return shown;
+    }
+
+    private static void addWithType(Set<String> shown, Member member) {
+        String type = nameOf(member.getDeclaringClass().getName());
+        shown.add(type);
+        shown.add(type + "." + member.getName());
     }
 
     /** Returns the Java examples and the inline code of the pages for users. */
