@@ -62,7 +62,7 @@ class ConversionOfRelease06Test {
             columns.addAll(List.of(
                     table + ".sql_timestamp=instant:later" + writersText,
                     table + ".sql_date=date",
-                    table + ".sql_time=time",
+                    table + ".sql_time=time:local-text",
                     table + ".instant=instant:utc-text",
                     table + ".offset_date_time=instant:utc-text",
                     table + ".local_date_time=local-datetime" + writersText,

@@ -3,6 +3,7 @@ package io.quorlite.jdbc.internal.conversion;
 import io.quorlite.jdbc.internal.conversion.ColumnRule.Meaning;
 import io.quorlite.jdbc.internal.conversion.ColumnRule.Modifier;
 import io.quorlite.jdbc.internal.conversion.StoredDate.Form;
+import io.quorlite.jdbc.internal.value.DateTimes;
 import io.quorlite.jdbc.internal.value.UtcDates;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -19,9 +20,7 @@ import org.jspecify.annotations.Nullable;
  * The decision of which text in the form {@code utc} a stored value becomes under a rule. Does no I/O. Not thread-safe.
  */
 final class DateInterpreter {
-    private static final double JULIAN_DAY_OF_1970 = 2_440_587.5;
     private static final double LAST_JULIAN_DAY = 5_373_484.5;
-    private static final double MILLIS_PER_DAY = 86_400_000;
 
     /** A limit above the milliseconds of the year 9999, below which no arithmetic overflows. */
     private static final double MILLIS_MAX = 3e14;
@@ -72,8 +71,9 @@ final class DateInterpreter {
         if (!(value instanceof String text)) {
             return false;
         }
-        Temporal parsed = (marked ? parser.parseIso(text) : parser.parse(text)).parsed();
-        boolean zoneIsSettled = parsed instanceof LocalDateTime
+        StoredDate stored = marked ? parser.parseIso(text) : parser.parse(text);
+        Temporal parsed = stored.parsed();
+        boolean zoneIsSettled = parsed instanceof LocalDateTime || stored.form() == Form.DRIVER_TIME
                 ? marked || writerIsUtc
                 : parsed instanceof LocalDate || parsed instanceof LocalTime;
         try {
@@ -109,9 +109,12 @@ final class DateInterpreter {
             if (rule.meaning() != Meaning.TIME) {
                 throw UnclearValueException.invalid("is a time without a date; use the meaning time");
             }
-            return value instanceof OffsetTime time
-                    ? time.withOffsetSameInstant(ZoneOffset.UTC).toLocalTime()
-                    : value;
+            if (value instanceof OffsetTime time) {
+                return time.withOffsetSameInstant(ZoneOffset.UTC).toLocalTime();
+            }
+            // A java.sql.Time is an instant on 1970-01-01, so a shift uses the offset of that day.
+            Temporal resolved = resolve(((LocalTime) value).atDate(LocalDate.EPOCH), stored.form(), rule);
+            return LocalTime.from(resolved instanceof Instant instant ? localTime(instant) : resolved);
         }
         if (value instanceof LocalDate day) {
             if (rule.meaning() == Meaning.DATE) {
@@ -149,7 +152,7 @@ final class DateInterpreter {
                     + Instant.ofEpochSecond((long) number) + " as the seconds that unixepoch() returns; add"
                     + " :milliseconds or :seconds, or, if the column has both, first multiply its seconds by 1000");
         }
-        double millis = julian ? (number - JULIAN_DAY_OF_1970) * MILLIS_PER_DAY : seconds ? number * 1000 : number;
+        double millis = julian ? DateTimes.millisOfJulianDay(number) : seconds ? number * 1000 : number;
         if (Math.abs(millis) > MILLIS_MAX) {
             throw UnclearValueException.invalid(OUT_OF_RANGE);
         }
@@ -163,15 +166,17 @@ final class DateInterpreter {
             return fields;
         }
         boolean inUtc = writerIsUtc || isUtc(form, rule);
-        if (marked && inUtc != wantsInstant && !writerIsUtc && (form == Form.DRIVER || form == Form.SQLITE)) {
+        if (marked && inUtc != wantsInstant && !writerIsUtc && form.mayBeShifted()) {
             throw UnclearValueException.ambiguous(
                     "would be shifted to another zone, but in a database that has the form utc,"
                             + " such text cannot be told from converted text; convert the rows in a database of their own, and"
                             + " copy them afterwards");
         }
         if (inUtc) {
-            // The class text formats with the legacy calendar. The class iso also holds Instants, which do not use it.
-            return form == Form.DRIVER && !old.is("iso") ? utc.instant(fields) : fields.toInstant(ZoneOffset.UTC);
+            // The driver formats a Timestamp with the legacy calendar. The class iso also holds Instants, which do not
+            // use it.
+            boolean legacy = form == Form.DRIVER && !(old.is("iso") && wantsInstant);
+            return legacy ? utc.instant(fields) : fields.toInstant(ZoneOffset.UTC);
         }
         return wantsInstant ? inWritersZone(fields, rule) : fields;
     }
@@ -188,11 +193,14 @@ final class DateInterpreter {
             }
             return form == Form.SQLITE;
         }
-        if (rule.meaning() != Meaning.INSTANT && form != Form.SQLITE) {
-            return false; // the driver wrote a local value as it was
+        if (rule.meaning() != Meaning.INSTANT && !form.mayBeShifted()) {
+            return false; // toString wrote a local value as it was
+        }
+        if (rule.meaning() == Meaning.DATE && form == Form.DRIVER && !rule.has(Modifier.TRUNCATE)) {
+            return false; // a shifted date is not the start of a day, and fails for that reason
         }
         throw UnclearValueException.ambiguous("has no offset; add :utc-text if such text is in UTC, as that of"
-                + " CURRENT_TIMESTAMP is, or :local-text if it is in " + old.zone()
+                + " CURRENT_TIMESTAMP or hibernate.jdbc.time_zone=UTC is, or :local-text if it is in " + old.zone()
                 + (sqliteTextIsDistinct ? ", or :mixed-text if only SQLite's text is in UTC" : ""));
     }
 

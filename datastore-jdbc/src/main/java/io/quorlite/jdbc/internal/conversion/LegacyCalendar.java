@@ -1,11 +1,10 @@
 package io.quorlite.jdbc.internal.conversion;
 
+import io.quorlite.jdbc.internal.value.DateTimes;
+import java.sql.Timestamp;
 import java.time.Instant;
-import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
-import java.time.temporal.ChronoField;
-import java.util.Calendar;
 import java.util.GregorianCalendar;
 import java.util.TimeZone;
 
@@ -21,30 +20,10 @@ final class LegacyCalendar {
     }
 
     LocalDateTime fields(Instant instant) {
-        calendar.setTimeInMillis(instant.toEpochMilli());
-        int year = calendar.get(Calendar.YEAR);
-        return LocalDate.of(
-                        calendar.get(Calendar.ERA) == GregorianCalendar.AD ? year : 1 - year,
-                        calendar.get(Calendar.MONTH) + 1,
-                        1)
-                .plusDays(calendar.get(Calendar.DAY_OF_MONTH) - 1L) // the Julian calendar has more leap days
-                .atTime(
-                        calendar.get(Calendar.HOUR_OF_DAY),
-                        calendar.get(Calendar.MINUTE),
-                        calendar.get(Calendar.SECOND),
-                        instant.getNano());
+        return LocalDateTime.from(DateTimes.fields(Timestamp.from(instant), calendar.getTimeZone()));
     }
 
     Instant instant(LocalDateTime fields) {
-        calendar.clear();
-        calendar.set(Calendar.ERA, fields.getYear() > 0 ? GregorianCalendar.AD : GregorianCalendar.BC);
-        calendar.set(
-                fields.get(ChronoField.YEAR_OF_ERA),
-                fields.getMonthValue() - 1,
-                fields.getDayOfMonth(),
-                fields.getHour(),
-                fields.getMinute(),
-                fields.getSecond());
-        return calendar.toInstant().plusNanos(fields.getNano());
+        return DateTimes.timestamp(fields, calendar).toInstant();
     }
 }

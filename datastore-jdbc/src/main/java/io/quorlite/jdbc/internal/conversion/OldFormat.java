@@ -1,5 +1,6 @@
 package io.quorlite.jdbc.internal.conversion;
 
+import io.quorlite.jdbc.internal.value.DateStorage;
 import java.text.SimpleDateFormat;
 import java.time.ZoneId;
 import java.util.List;
@@ -15,7 +16,7 @@ import java.util.TreeSet;
  * @param pattern the {@link SimpleDateFormat} pattern of the class {@code text}
  */
 public record OldFormat(String dateClass, boolean seconds, String pattern, ZoneId zone) {
-    static final String DEFAULT_PATTERN = "yyyy-MM-dd HH:mm:ss.SSS";
+    static final String DEFAULT_PATTERN = DateStorage.DEFAULT.pattern();
 
     /** @throws IllegalArgumentException if {@code date_class} is missing, or an option is unknown or invalid */
     public static OldFormat of(Map<String, String> options, ZoneId zone) {

@@ -25,6 +25,8 @@ record StoredDate(
         /** Text with a space that the old date class does not write, such as that of {@code CURRENT_TIMESTAMP}. */
         SQLITE("SQLite's text"),
         DATE("date text"),
+        /** A time without an offset, as the class {@code iso} writes a {@code java.sql.Time}. */
+        DRIVER_TIME("the date class's time text"),
         TIME("time text"),
         OTHER("not a date");
 
@@ -32,6 +34,11 @@ record StoredDate(
 
         Form(String label) {
             this.label = label;
+        }
+
+        /** Returns whether SQLite or a {@code Calendar} argument can have put such text into UTC. */
+        boolean mayBeShifted() {
+            return this == DRIVER || this == DRIVER_TIME || this == SQLITE;
         }
     }
 

@@ -89,7 +89,11 @@ final class StoredDateParser {
             }
             LocalTime ofDay = LocalTime.parse(time);
             if (date == null) {
-                return StoredDate.text(Form.TIME, offset == null ? ofDay : ofDay.atOffset(ZoneOffset.of(offset)));
+                if (offset != null) {
+                    return StoredDate.text(Form.TIME, ofDay.atOffset(ZoneOffset.of(offset)));
+                }
+                boolean hasSeconds = time.length() > 5;
+                return StoredDate.text(old.is("iso") && hasSeconds ? Form.DRIVER_TIME : Form.TIME, ofDay);
             }
             LocalDateTime fields = LocalDate.parse(date).atTime(ofDay);
             if (offset != null) {

@@ -115,7 +115,7 @@ public record DateStorage(DateClass dateClass, boolean seconds, String pattern) 
             return number * 1000;
         }
         if (value instanceof Number day && dateClass == DateClass.REAL && isJulianDay(day)) {
-            return Math.round((day.doubleValue() - DateTimes.JULIAN_DAY_OF_1970) * DateTimes.MILLIS_OF_A_DAY);
+            return Math.round(DateTimes.millisOfJulianDay(day.doubleValue()));
         }
         if (value instanceof String text && !pattern.equals(DEFAULT.pattern)) {
             ParsePosition position = new ParsePosition(0);

@@ -66,7 +66,7 @@ public final class DateTimes {
         }
         if (value instanceof Double day) {
             GregorianCalendar utc = new GregorianCalendar(UTC);
-            utc.setTimeInMillis(Math.round((day - JULIAN_DAY_OF_1970) * MILLIS_OF_A_DAY));
+            utc.setTimeInMillis(Math.round(millisOfJulianDay(day)));
             GregorianCalendar inZone = new GregorianCalendar(zone);
             inZone.clear();
             for (int field : FIELDS) {
@@ -87,8 +87,13 @@ public final class DateTimes {
         return timestamp(local(parsed), new GregorianCalendar(zone));
     }
 
+    /** Converts a Julian day number to milliseconds since 1970. */
+    public static double millisOfJulianDay(double day) {
+        return (day - JULIAN_DAY_OF_1970) * MILLIS_OF_A_DAY;
+    }
+
     /** Returns the moment at which a calendar shows the given fields. Changes the calendar. */
-    static Timestamp timestamp(LocalDateTime local, GregorianCalendar inZone) {
+    public static Timestamp timestamp(LocalDateTime local, GregorianCalendar inZone) {
         inZone.clear();
         inZone.set(Calendar.ERA, local.getYear() > 0 ? GregorianCalendar.AD : GregorianCalendar.BC);
         inZone.set(local.get(ChronoField.YEAR_OF_ERA), local.getMonthValue() - 1, local.getDayOfMonth());
@@ -116,7 +121,7 @@ public final class DateTimes {
     }
 
     /** Returns a date's fields as {@code java.sql} computes them, which differs from {@code java.time} before 1900. */
-    static Temporal fields(Date date, TimeZone zone) {
+    public static Temporal fields(Date date, TimeZone zone) {
         Calendar calendar = new GregorianCalendar(zone);
         calendar.setTime(date);
         int year = calendar.get(Calendar.YEAR);

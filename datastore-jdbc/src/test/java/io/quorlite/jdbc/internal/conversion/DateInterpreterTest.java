@@ -72,6 +72,14 @@ class DateInterpreterTest {
             iso     | | '2020-11-01 01:30:00'              | instant:local-text:earlier | 2020-11-01 05:30:00
             iso     | | '2020-11-01 01:30:00'              | instant:local-text:later | 2020-11-01 06:30:00
             iso     | | '2020-03-08 02:30:00'              | instant:local-text:later | 2020-03-08 07:30:00
+            iso     | | '15:00:00'                         | time:utc-text            | 10:00:00
+            iso     | | '04:00:00.5'                       | time:utc-text            | 23:00:00.500
+            iso     | | '15:00:00'                         | time:local-text          | 15:00:00
+            iso     | | '15:00'                            | time                     | 15:00:00
+            integer | | '15:00:07'                         | time                     | 15:00:07
+            integer | | '15:00:07'                         | time:utc-text            | 10:00:07
+            text    | | '1970-01-01 13:00:00.000'          | time:utc-text            | 08:00:00
+            text    | | '2020-07-01T10:00'                 | local-datetime           | 2020-07-01 10:00:00
             integer | | 'unknown'                          | instant:keep-invalid     | unknown
             text    | yyyyMMdd | 20200131                  | date                     | 2020-01-31
             text    | yyyy-dd-MM | '2020-02-01'            | date                     | 2020-01-02
@@ -88,6 +96,10 @@ class DateInterpreterTest {
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             integer | '2020-01-31 23:30:15' | instant                         | add :utc-text
             integer | '2020-01-31 23:30:15' | local-datetime:keep-invalid     | add :utc-text
+            iso     | '15:00:00'            | time                            | add :utc-text
+            iso     | '2020-07-01 14:00:00' | local-datetime                  | add :utc-text
+            text    | '1970-01-01 13:00:00.000' | time                        | add :utc-text
+            text    | '2020-07-01 15:00:00.000' | date:truncate               | add :utc-text
             iso     | '2020-01-31 23:30:15' | instant:mixed-text              | which write the same text
             iso     | '2020-11-01 01:30:00' | instant:local-text:keep-invalid | occurs twice in America/New_York
             iso     | '2020-03-08 02:30:00' | instant:local-text              | does not exist in America/New_York
@@ -158,6 +170,8 @@ class DateInterpreterTest {
         String unit = writer.dateClass() == DateClass.INTEGER && !writer.seconds() && instant.toEpochMilli() < 3e9
                 ? ":milliseconds"
                 : "";
+        Time time = new Time(millis(local.toLocalTime().atDate(LocalDate.EPOCH), jvm));
+        String asWritten = writer.dateClass() == DateClass.ISO ? ":local-text" : "";
         record Written(Object stored, String rule, Object meant) {}
         List<Written> values = List.of(
                 new Written(writer.toParameter(Timestamp.from(instant), UTC), "instant:utc-text" + unit, instant),
@@ -165,19 +179,19 @@ class DateInterpreterTest {
                         writer.toParameter(Timestamp.from(instant), jvm),
                         "instant:local-text" + unit + (first ? ":earlier" : ":later"),
                         instant),
-                new Written(writer.toParameter(Timestamp.from(instant), jvm), "local-datetime" + unit, local),
-                new Written(writer.toParameter(new java.sql.Date(millis(day.atStartOfDay(), jvm)), jvm), "date", day),
                 new Written(
-                        writer.toParameter(new Time(millis(local.toLocalTime().atDate(LocalDate.EPOCH), jvm)), jvm),
-                        "time",
-                        local.toLocalTime()),
+                        writer.toParameter(Timestamp.from(instant), jvm), "local-datetime:local-text" + unit, local),
+                new Written(writer.toParameter(Timestamp.from(instant), UTC), "local-datetime:utc-text" + unit, local),
+                new Written(writer.toParameter(new java.sql.Date(millis(day.atStartOfDay(), jvm)), jvm), "date", day),
+                new Written(writer.toParameter(time, jvm), "time:local-text", local.toLocalTime()),
+                new Written(writer.toParameter(time, UTC), "time:utc-text", local.toLocalTime()),
                 new Written(writer.toParameter(instant, null), "instant:utc-text", instant),
                 new Written(writer.toParameter(instant.atZone(zone), null), "instant:utc-text", instant),
                 new Written(
                         writer.toParameter(instant.atOffset(ZoneOffset.ofHours(3)), null), "instant:utc-text", instant),
-                new Written(writer.toParameter(local, null), "local-datetime", local),
+                new Written(writer.toParameter(local, null), "local-datetime" + asWritten, local),
                 new Written(writer.toParameter(day, null), "date", day),
-                new Written(writer.toParameter(local.toLocalTime(), null), "time", local.toLocalTime()));
+                new Written(writer.toParameter(local.toLocalTime(), null), "time" + asWritten, local.toLocalTime()));
         OldFormat old = OldFormat.of(
                 Map.of(
                         "date_class", writer.dateClass().name(),
