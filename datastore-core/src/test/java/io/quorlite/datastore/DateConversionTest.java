@@ -30,6 +30,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.sqlite.SQLiteDataSource;
 
 @Full
 @Timeout(120)
@@ -133,6 +134,26 @@ class DateConversionTest {
         values("INSERT INTO t VALUES ('2020-01-31 23:30:15'), (" + EVENING + ") RETURNING 1");
         assertThat(convert("t.v=instant:local-text:keep-invalid").changes()).isEqualTo(1);
         assertThat(values("SELECT v FROM t")).containsExactly("none", "2020-01-31 23:30:15", "2020-02-01 04:30:15.500");
+    }
+
+    @Test
+    void showsBothReadingsOfLocalValuesThatTheDriverMayHaveShifted() throws Exception {
+        write("CREATE TABLE t(opens TIME, at TIMESTAMP); INSERT INTO t VALUES ('15:00:00', '2020-07-01 14:00:00')");
+        DateReport preview = new DateConversion(Map.of("date_class", "iso"), ZoneId.of("America/New_York"), List.of())
+                .preview(store.databases().dataSource("shop"));
+        assertThat(preview.columnsToConfirm()).containsExactly("t.opens=MEANING", "t.at=MEANING");
+        assertThat(preview.toString())
+                .contains(
+                        "as time:utc-text: '10:00:00'",
+                        "as time:local-text: '15:00:00'",
+                        "as local-datetime:utc-text: '2020-07-01 10:00:00'",
+                        "as local-datetime:local-text: '2020-07-01 14:00:00'");
+    }
+
+    @Test
+    void saysThatItNeedsQuorliteDataSource() {
+        assertThatThrownBy(() -> conversion().preview(new SQLiteDataSource()))
+                .hasMessageContaining("QuorliteDataSource.forUrl");
     }
 
     @Test

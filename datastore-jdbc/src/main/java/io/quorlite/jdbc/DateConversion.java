@@ -3,6 +3,7 @@ package io.quorlite.jdbc;
 import io.quorlite.jdbc.internal.conversion.ColumnRule;
 import io.quorlite.jdbc.internal.conversion.ConversionRun;
 import io.quorlite.jdbc.internal.conversion.OldFormat;
+import io.quorlite.jdbc.session.Condition;
 import io.quorlite.jdbc.session.SessionSource;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -73,6 +74,19 @@ public final class DateConversion {
     }
 
     /**
+     * Checks the undo directory, and converts the dates in a transaction that is rolled back. Also works before the
+     * upgrade is finalized, and finds the constraints that reject the new values. Other writers wait meanwhile.
+     *
+     * @throws SQLException if a constraint prevents the conversion; the report has the findings that need a decision
+     * @throws IOException if the undo directory is not writable
+     */
+    public DateReport rehearse(DataSource database, Path undoDirectory) throws SQLException, IOException {
+        try (Connection connection = connect(database)) {
+            return DateReport.of(new ConversionRun(connection).rehearse(old, rules, undoDirectory));
+        }
+    }
+
+    /**
      * Checks that the cluster allows a conversion, and changes nothing.
      *
      * @throws SQLException with SQLState {@code 55000} if the upgrade to 0.7 is not finalized
@@ -106,6 +120,13 @@ public final class DateConversion {
     }
 
     private static Connection connect(DataSource database) throws SQLException {
+        if (!database.isWrapperFor(SessionSource.class)) {
+            throw new SQLException(
+                    "cannot convert dates through a " + database.getClass().getName()
+                            + ", because the conversion opens a connection of its own; pass a QuorliteDataSource, from"
+                            + " Databases.dataSource or QuorliteDataSource.forUrl",
+                    Condition.REFUSED.sqlState());
+        }
         return new QuorliteDataSource(database.unwrap(SessionSource.class)).getConnection();
     }
 }

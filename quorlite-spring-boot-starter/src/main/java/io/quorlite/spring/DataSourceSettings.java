@@ -181,6 +181,14 @@ final class DataSourceSettings {
         return driverOptions;
     }
 
+    /** Returns the names of the pools' properties that hold options of the driver. */
+    static List<String> driverOptionProperties() {
+        return RULES.values().stream()
+                .filter(rule -> rule.effect() == Effect.DRIVER_OPTIONS)
+                .map(rule -> PREFIX + "." + rule.name())
+                .toList();
+    }
+
     /** Returns a data source whose connections have these settings. */
     QuorliteDataSource applyTo(QuorliteDataSource source) {
         return source.initializing(connection -> {

@@ -61,6 +61,12 @@ record ExistingData(ConfigurableListableBeanFactory beans) implements Instantiat
         return method == null ? "" : method.getDeclaringClassName();
     }
 
+    /** Returns the URL of Spring Boot's own data source, or an empty string. */
+    static String url(Environment environment) {
+        return environment.getProperty(
+                "spring.datasource.hikari.jdbc-url", environment.getProperty("spring.datasource.url", ""));
+    }
+
     private static boolean isDeclaredByBoot(ConfigurableListableBeanFactory beans) {
         return beans.containsBeanDefinition(BEAN)
                 && declarer(beans.getBeanDefinition(BEAN)).startsWith("org.springframework.boot.");
@@ -74,9 +80,8 @@ record ExistingData(ConfigurableListableBeanFactory beans) implements Instantiat
         QuorliteNode node = beans.getBean(QuorliteNode.class);
         QuorliteProperties properties = beans.getBean(QuorliteProperties.class);
         Environment environment = beans.getBean(Environment.class);
-        String url = environment.getProperty(
-                "spring.datasource.hikari.jdbc-url", environment.getProperty("spring.datasource.url", ""));
-        if (url.replaceFirst("\\?.*", "")
+        if (url(environment)
+                .replaceFirst("\\?.*", "")
                 .equals(node.store().databases().source(properties.database()).url())) {
             return null; // a pool for Quorlite's database
         }
@@ -106,7 +111,7 @@ record ExistingData(ConfigurableListableBeanFactory beans) implements Instantiat
                 + " quorlite.database to an unused name.");
     }
 
-    private static boolean hasTables(Databases databases, String name) {
+    static boolean hasTables(Databases databases, String name) {
         try (Connection connection = new QuorliteDataSource(databases.source(name, false)).getConnection()) {
             return connection
                     .getMetaData()

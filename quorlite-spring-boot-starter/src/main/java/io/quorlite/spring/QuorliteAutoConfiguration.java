@@ -51,7 +51,8 @@ public final class QuorliteAutoConfiguration {
     QuorliteNode quorliteNode(
             QuorliteProperties properties,
             ObjectProvider<Consumer<QuorliteNode.Builder>> customizers,
-            ApplicationEventPublisher events)
+            ApplicationEventPublisher events,
+            Environment environment)
             throws Exception {
 
         // Spring's own shutdown hook waits for the start, so an instance without a quorum would ignore SIGTERM.
@@ -64,7 +65,7 @@ public final class QuorliteAutoConfiguration {
             try {
                 awaitReady(node, properties.readyTimeout());
                 if (properties.convertDates() != null) {
-                    properties.convertDates().run(node.store(), properties);
+                    properties.convertDates().run(node.store(), properties, environment);
                 }
             } catch (Exception e) {
                 node.close();
@@ -111,7 +112,9 @@ public final class QuorliteAutoConfiguration {
             })
     QuorliteDataSource dataSource(QuorliteNode node, QuorliteProperties properties, Environment environment) {
         QuorliteDataSource source = properties.dataSource(node, new DataSourceSettings(environment));
-        DateFormCheck.require(source);
+        if (DateFormCheck.appliesTo(node.store(), properties.database())) {
+            DateFormCheck.require(source);
+        }
         return source;
     }
 

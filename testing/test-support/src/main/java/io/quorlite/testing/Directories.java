@@ -18,8 +18,12 @@ public final class Directories {
 
     /** Unpacks a zip file without directory entries, which {@code owner} finds as the resource {@code name}. */
     public static void unzip(Class<?> owner, String name, Path into) throws IOException {
-        try (InputStream packed = owner.getResourceAsStream(name);
-                ZipInputStream files = new ZipInputStream(Objects.requireNonNull(packed, name))) {
+        unzip(Objects.requireNonNull(owner.getResourceAsStream(name), name), into);
+    }
+
+    /** Unpacks a zip file without directory entries, and closes the stream. */
+    public static void unzip(InputStream packed, Path into) throws IOException {
+        try (ZipInputStream files = new ZipInputStream(packed)) {
             for (ZipEntry file = files.getNextEntry(); file != null; file = files.getNextEntry()) {
                 Path unpacked = into.resolve(file.getName());
                 Files.createDirectories(Objects.requireNonNull(unpacked.getParent()));

@@ -40,16 +40,19 @@ public final class ConversionRun {
     public Outcome preview(OldFormat old, Map<String, ColumnRule> rules) throws SQLException {
         connection.setReadOnly(true);
         connection.setAutoCommit(false);
-        boolean marked;
+        boolean marked = isMarkedOnAnyRelease();
+        return new Outcome(new DatabaseSurvey(sql, new DateInterpreter(old, marked), rules, marked), false, null);
+    }
+
+    private boolean isMarkedOnAnyRelease() throws SQLException {
         try {
-            marked = isMarked();
+            return isMarked();
         } catch (SQLException e) {
             if (!is(e, Condition.REFUSED)) {
                 throw e;
             }
-            marked = false; // the member still runs release 0.6
+            return false; // the member still runs release 0.6
         }
-        return new Outcome(new DatabaseSurvey(sql, new DateInterpreter(old, marked), rules, marked), false, null);
     }
 
     private static boolean is(SQLException failure, Condition condition) {
@@ -62,8 +65,7 @@ public final class ConversionRun {
 
     /** Takes the write lock and records the form, without committing. Returns whether the record existed. */
     public boolean begin() throws SQLException {
-        sql.execute("PRAGMA foreign_keys = OFF"); // a changed parent key must not run ON UPDATE or ON DELETE actions
-        sql.execute("BEGIN IMMEDIATE");
+        lock();
         try {
             boolean marked = isMarked();
             sql.execute(PRAGMA + " = utc");
@@ -79,6 +81,37 @@ public final class ConversionRun {
                     Condition.DATE_CLASS.sqlState(),
                     e);
         }
+    }
+
+    private void lock() throws SQLException {
+        sql.execute("PRAGMA foreign_keys = OFF"); // a changed parent key must not run ON UPDATE or ON DELETE actions
+        sql.execute("BEGIN IMMEDIATE");
+    }
+
+    /** Runs the steps of a conversion that can fail, except the export and the record, and rolls them back. */
+    public Outcome rehearse(OldFormat old, Map<String, ColumnRule> rules, Path undoDirectory)
+            throws SQLException, IOException {
+        lock();
+        boolean marked = isMarkedOnAnyRelease();
+        DateInterpreter dates = new DateInterpreter(old, marked);
+        DatabaseSurvey survey = new DatabaseSurvey(sql, dates, rules, marked);
+        if (survey.isReady() && !survey.candidates().isEmpty()) {
+            try {
+                UndoCopy.requireWritable(undoDirectory);
+            } catch (IOException e) {
+                throw cannotSave(undoDirectory, e);
+            }
+            rewrite(survey, dates);
+        }
+        sql.execute("ROLLBACK");
+        return new Outcome(survey, false, null);
+    }
+
+    private static IOException cannotSave(Path undoDirectory, IOException cause) {
+        return new IOException(
+                "cannot save the undo copy in " + undoDirectory.toAbsolutePath() + " (" + cause
+                        + "); choose a writable directory with space for the database",
+                cause);
     }
 
     /** Converts the database if the survey finds no obstacle, and otherwise changes nothing. */
@@ -98,10 +131,7 @@ public final class ConversionRun {
         try {
             undo = UndoCopy.save(sql, undoDirectory, source);
         } catch (IOException e) {
-            throw new IOException(
-                    "cannot save the undo copy in " + undoDirectory.toAbsolutePath() + " (" + e
-                            + "); choose a writable directory with space for the database",
-                    e);
+            throw cannotSave(undoDirectory, e);
         }
         try {
             rewrite(survey, dates);

@@ -54,6 +54,11 @@ public final class UndoCopy {
         }
     }
 
+    /** Throws unless {@link #save} can create its directory in {@code parent}. */
+    static void requireWritable(Path parent) throws IOException {
+        Files.delete(Files.createTempDirectory(parent.toAbsolutePath().normalize(), "undo-dates-"));
+    }
+
     private static void await(FutureTask<Void> export, Queries sql) throws SQLException, IOException {
         while (true) {
             try {
