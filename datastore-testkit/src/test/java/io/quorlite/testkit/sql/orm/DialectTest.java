@@ -3,6 +3,8 @@ package io.quorlite.testkit.sql.orm;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.SoftAssertions.assertSoftly;
+import static org.springframework.data.relational.core.query.Criteria.where;
+import static org.springframework.data.relational.core.query.Query.query;
 
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
@@ -499,6 +501,8 @@ class DialectTest {
             notes.deleteByNameStartingWith("tmp");
             notes.deleteByNameStartingWith("a_");
             notes.deleteByNameIgnoreCase("émile");
+            beans.getBean(JdbcAggregateTemplate.class)
+                    .deleteAllByQuery(query(where("name").like("AX%")), Note.class);
 
             assertThat(rows.queryForList("SELECT name FROM note", String.class)).containsExactly("TMP-keep", "axb");
             assertThat(rows.queryForList("SELECT label FROM tag", String.class)).containsExactly("TMP-keep");
