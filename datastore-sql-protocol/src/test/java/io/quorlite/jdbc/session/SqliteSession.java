@@ -4,6 +4,8 @@ import io.quorlite.jdbc.session.Results.Result;
 import io.quorlite.jdbc.session.Results.Rows;
 import io.quorlite.jdbc.session.internal.DecimalText;
 import io.quorlite.jdbc.session.internal.SqlText;
+import io.quorlite.jdbc.session.internal.SqlTokens;
+import io.quorlite.jdbc.session.internal.Utf8;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -15,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Executors;
@@ -74,6 +77,9 @@ final class SqliteSession implements Session {
                 @Nullable Object[] row = new Object[unread.getMetaData().getColumnCount()];
                 for (int i = 0; i < row.length; i++) {
                     Object value = unread.getObject(i + 1);
+                    if (value instanceof String && Utf8.decode(unread.getBytes(i + 1)) == null) {
+                        value = unread.getBytes(i + 1);
+                    }
                     row[i] = value instanceof Integer number ? Long.valueOf(number) : value;
                 }
                 read.add(row);
@@ -275,16 +281,21 @@ final class SqliteSession implements Session {
         return from + parameters;
     }
 
-    /** Returns whether a statement's own program inserts into a table with rowids, or into a virtual table. */
-    private boolean setsRowid(SqlText text) throws SQLException {
-        try (PreparedStatement explain = connection.prepareStatement("EXPLAIN " + text.sql());
-                ResultSet step = explain.executeQuery()) {
-            for (int address = 0; step.next() && step.getInt("addr") == address; address++) {
-                String opcode = step.getString("opcode");
-                if (opcode.equals("VUpdate") || opcode.equals("Insert") && (step.getInt("p5") & 0x20) != 0) {
-                    return true;
-                }
-            }
+    /**
+     * Returns whether the table of an insert has rowids. EXPLAIN would show that too, but it resets {@code changes()}.
+     */
+    private boolean setsRowid(SqlText text) {
+        List<String> tokens = SqlTokens.first(text.sql(), Integer.MAX_VALUE);
+        int name = tokens.stream()
+                        .map(token -> token.toUpperCase(Locale.ROOT))
+                        .toList()
+                        .indexOf("INTO")
+                + 1;
+        String table = String.join(
+                "", tokens.subList(name, name + (tokens.get(name + 1).equals(".") ? 3 : 1)));
+        try (PreparedStatement unused = connection.prepareStatement("SELECT _rowid_ FROM " + table)) {
+            return true;
+        } catch (SQLException withoutRowids) {
             return false;
         }
     }
