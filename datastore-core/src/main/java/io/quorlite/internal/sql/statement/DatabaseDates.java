@@ -21,8 +21,9 @@ import org.jspecify.annotations.Nullable;
  * A database's record of the form of its dates, {@code PRAGMA quorlite_date_class}, as one connection sees it. Decides
  * which clients the database admits. Not thread-safe.
  *
- * <p>The record is a view with a reserved name. It is therefore transactional, and is replicated, backed up and
- * exported with the database's pages.
+ * <p>The record is an empty table with a reserved name. It is therefore transactional, and is replicated, backed up and
+ * exported with the database's pages. It is no view, because a view can make SQLite's integrity check skip the free
+ * pages.
  */
 public final class DatabaseDates {
     public static final String PRAGMA = "quorlite_date_class";
@@ -30,12 +31,12 @@ public final class DatabaseDates {
     /** The pragma with which a dump states the form of its rows. It fails if the database's rows have another form. */
     public static final String DUMP_PRAGMA = "quorlite_dump_date_class";
 
-    private static final String VIEW_PREFIX = ReservedNames.PREFIX + "_dates_";
+    private static final String TABLE_PREFIX = ReservedNames.PREFIX + "_dates_";
 
     /** A query that returns the recorded form's {@link Form#word()}, also in a plain SQLite file. */
-    public static final String QUERY = "SELECT coalesce((SELECT substr(name, " + (VIEW_PREFIX.length() + 1)
-            + ") FROM main.sqlite_schema WHERE type = 'view' AND name IN ('" + Form.UTC.view() + "', '"
-            + Form.EXPLICIT.view() + "') ORDER BY name), 'none') AS " + PRAGMA;
+    public static final String QUERY = "SELECT coalesce((SELECT substr(name, " + (TABLE_PREFIX.length() + 1)
+            + ") FROM main.sqlite_schema WHERE type = 'table' AND name IN ('" + Form.UTC.table() + "', '"
+            + Form.EXPLICIT.table() + "') ORDER BY name), 'none') AS " + PRAGMA;
 
     private static final String TABLES = "SELECT '\"' || replace(name, '\"', '\"\"') || '\"' FROM main.sqlite_schema"
             + " WHERE type = 'table' AND rootpage > 0 AND substr(name, 1, 7) <> 'sqlite_' AND name <> '"
@@ -55,19 +56,19 @@ public final class DatabaseDates {
             return name().toLowerCase(Locale.ROOT);
         }
 
-        /** Returns the name of the view that records this form. */
-        public String view() {
-            return VIEW_PREFIX + word();
+        /** Returns the name of the table that records this form. */
+        public String table() {
+            return TABLE_PREFIX + word();
         }
 
         /** Returns the statement that records this form, if the other form is not recorded. */
         public StatementTraits create() {
-            return schemaChange("CREATE VIEW IF NOT EXISTS main." + view() + " AS SELECT 1");
+            return schemaChange("CREATE TABLE IF NOT EXISTS main." + table() + "(x)");
         }
 
         /** Returns the statement that removes the record of the other form. */
         public StatementTraits dropOther() {
-            return schemaChange("DROP VIEW IF EXISTS main." + (this == UTC ? EXPLICIT : UTC).view());
+            return schemaChange("DROP TABLE IF EXISTS main." + (this == UTC ? EXPLICIT : UTC).table());
         }
 
         private static StatementTraits schemaChange(String sql) {

@@ -285,9 +285,11 @@ public final class ImportCheck {
         if (SqliteDatabase.queryLong(connection, IRREGULAR_OBJECTS) != 0) {
             throw rejected("its sqlite_schema table has rows that SQLite did not write");
         }
-        // An export or a backup contains the views that hold the database's settings.
-        String others = " FROM main.sqlite_schema WHERE NOT (type = 'view' AND name IN (" + ReservedNames.SETTING_VIEWS
-                + ") AND tbl_name = name AND sql IS 'CREATE VIEW ' || name || ' AS SELECT 1')";
+        // An export or a backup contains the objects that hold the database's settings.
+        String others = " FROM main.sqlite_schema WHERE NOT (name IN (" + ReservedNames.SETTINGS
+                + ") AND tbl_name = name"
+                + " AND sql IS iif(name = '" + DatabaseForeignKeys.VIEW + "', 'CREATE VIEW ' || name || ' AS SELECT 1',"
+                + " 'CREATE TABLE ' || name || '(x)'))";
         dateRecord = DatabaseDates.read(connection) != DatabaseDates.Form.NONE;
         for (String name : texts(connection, "SELECT name" + others)) {
             ReservedNames.rejectName(name);

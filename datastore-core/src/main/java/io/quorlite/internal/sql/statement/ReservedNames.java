@@ -22,9 +22,9 @@ public final class ReservedNames {
     /** The prefix of all reserved names. */
     public static final String PREFIX = "_quorlite";
 
-    /** The names of the views that hold a database's settings, as a list of SQL literals. */
-    public static final String SETTING_VIEWS = "'" + DatabaseForeignKeys.VIEW + "', '" + DatabaseDates.Form.UTC.view()
-            + "', '" + DatabaseDates.Form.EXPLICIT.view() + "'";
+    /** The names of the objects that hold a database's settings, as a list of SQL literals. */
+    public static final String SETTINGS = "'" + DatabaseForeignKeys.VIEW + "', '" + DatabaseDates.Form.UTC.table()
+            + "', '" + DatabaseDates.Form.EXPLICIT.table() + "'";
 
     static final String SCHEMA = PREFIX + "_schema";
     static final String TEMP_SCHEMA = PREFIX + "_temp_schema";

@@ -1,10 +1,10 @@
 package io.quorlite.internal.sql.storage;
 
 import io.quorlite.internal.sql.common.CommitGroupPosition;
-import io.quorlite.internal.sql.legacy.CommitGroupTable;
 import io.quorlite.internal.sql.pages.DatabaseHeader;
 import io.quorlite.internal.sql.pages.FlippedBit;
 import io.quorlite.internal.sql.pages.PageChecksums;
+import io.quorlite.internal.sql.statement.ReservedNames;
 import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
 import io.quorlite.internal.storage.sqlite.DatabaseCopies;
 import io.quorlite.internal.storage.sqlite.DatabaseFiles;
@@ -137,8 +137,8 @@ public final class SqlSalvage {
                 Statement statement = connection.createStatement()) {
             statement.execute("PRAGMA writable_schema = ON"); // tolerates a truncated file
             try (ResultSet row = statement.executeQuery(
-                    "SELECT name FROM sqlite_schema WHERE type = 'table' AND name NOT GLOB 'sqlite_*' AND name != '"
-                            + CommitGroupTable.NAME + "'")) {
+                    "SELECT name FROM sqlite_schema WHERE type = 'table' AND name NOT GLOB 'sqlite_*' AND name NOT GLOB '"
+                            + ReservedNames.PREFIX + "*'")) {
                 while (row.next()) {
                     tables.add(row.getString(1));
                 }

@@ -272,7 +272,7 @@ public final class SqliteFile implements AutoCloseable {
         List<String> others = new ArrayList<>();
         for (String[] each : rows(
                 "SELECT type, name, tbl_name, sql FROM sqlite_schema WHERE sql IS NOT NULL AND substr(name, 1, 7) <> 'sqlite_'"
-                        + " AND name NOT IN ('" + INTERNAL_TABLE + "', " + ReservedNames.SETTING_VIEWS + ")"
+                        + " AND name NOT IN ('" + INTERNAL_TABLE + "', " + ReservedNames.SETTINGS + ")"
                         + " ORDER BY type = 'view', type = 'trigger', rowid",
                 row -> new String[] {row.getString(1), row.getString(2), row.getString(3), row.getString(4)})) {
             if (shadowTables.contains(each[2]) || opaque.contains(each[2])) {
