@@ -77,15 +77,17 @@ abstract class DatabaseOnCluster {
     }
 
     /**
-     * Returns the schema and all rows, except those of shadow tables, which depend on transaction boundaries, and
-     * ANALYZE's samples.
+     * Returns the schema and all rows, except those of shadow tables, which depend on transaction boundaries, ANALYZE's
+     * samples, and the record of the form of dates in an exported file.
      */
     static List<String> contents(Connection connection) throws SQLException {
-        List<String> contents = rows(connection, "SELECT type, name, tbl_name, sql FROM sqlite_schema ORDER BY name");
+        List<String> contents = rows(
+                connection,
+                "SELECT type, name, tbl_name, sql FROM sqlite_schema WHERE name <> '_quorlite_dates_utc' ORDER BY name");
         for (String table : rows(
                 connection,
                 "SELECT name FROM pragma_table_list WHERE schema = 'main' AND type IN ('table', 'virtual')"
-                        + " AND name NOT IN ('sqlite_schema', 'sqlite_stat4') ORDER BY name")) {
+                        + " AND name NOT IN ('sqlite_schema', 'sqlite_stat4', '_quorlite_dates_utc') ORDER BY name")) {
             contents.add(table + ": " + rows(connection, "SELECT * FROM \"" + table + '"'));
         }
         return contents;
