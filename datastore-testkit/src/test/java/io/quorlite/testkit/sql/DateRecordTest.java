@@ -6,6 +6,10 @@ import static io.quorlite.testkit.sql.Statements.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.io.TempDir;
+import java.nio.file.Path;
+import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.datastore.Datastore;
 import io.quorlite.jdbc.QuorliteDataSource;
 import io.quorlite.jdbc.internal.SessionConnection;
 import io.quorlite.jdbc.session.Request;
@@ -124,6 +128,21 @@ class DateRecordTest {
 
         run(first, "BEGIN", "PRAGMA quorlite_date_class = explicit", "ROLLBACK", "VACUUM");
         assertThat(record()).isEqualTo("utc");
+    }
+
+    @Test
+    void backupCarriesTheRecord(@TempDir Path temp) throws Exception {
+        run(connect(""), TABLE, "INSERT INTO t VALUES (CURRENT_TIMESTAMP)");
+        cluster.leader().store().backup(temp.resolve("backup"));
+        DatastoreConfig config = DatastoreConfig.inDirectory(temp.resolve("restored"));
+
+        Datastore.restore(temp.resolve("backup"), config);
+
+        try (Datastore restored = Datastore.open(config);
+                Connection connection = restored.databases().dataSource(name).getConnection()) {
+            assertThat(rows(connection, "PRAGMA quorlite_date_class")).containsExactly("utc");
+            bind(connection, INSERT, NOON);
+        }
     }
 
     @Test

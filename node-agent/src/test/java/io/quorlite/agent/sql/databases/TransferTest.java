@@ -165,6 +165,30 @@ class TransferTest {
         assertThat(value("PRAGMA foreign_keys")).isEqualTo("1");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"utc", "explicit"})
+    void importKeepsDateRecordOfExportedDatabase(String form) throws Exception {
+        try (Connection connection = store.databases().dataSource("old").getConnection();
+                Statement statement = connection.createStatement()) {
+            statement.execute("PRAGMA quorlite_date_class = " + form + "; CREATE TABLE t AS SELECT 1");
+        }
+        store.databases().export("old", file);
+
+        importFile();
+
+        assertThat(value("PRAGMA quorlite_date_class")).isEqualTo(form);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"UTF-8, none", "UTF-16, explicit"})
+    void importedFileDoesNotGetTheDefaultFormOfDates(String encoding, String form) throws Exception {
+        write("PRAGMA encoding = '" + encoding + "';\nCREATE TABLE t AS SELECT 1580702706789 AS at");
+
+        importFile();
+
+        assertThat(value("PRAGMA quorlite_date_class")).isEqualTo(form);
+    }
+
     @Test
     @Full
     void importsAllSchemaObjectsAndRows() throws Exception {

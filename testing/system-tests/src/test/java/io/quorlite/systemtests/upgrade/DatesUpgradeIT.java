@@ -177,7 +177,7 @@ class DatesUpgradeIT {
                     Files.newDirectoryStream(node.directory().resolve("db/sql"), "*.{db,db-wal}")) {
                 for (Path file : files) {
                     String content = Files.readString(file, StandardCharsets.ISO_8859_1);
-                    if (content.contains(Form.UTC.view()) || content.contains(Form.EXPLICIT.view())) {
+                    if (content.contains(Form.UTC.table()) || content.contains(Form.EXPLICIT.table())) {
                         return true;
                     }
                 }
