@@ -86,7 +86,8 @@ class GeneratedKeysTest {
     @Test
     void tableWithoutRowidsHasNoRowidKey() throws SQLException {
         statement.executeUpdate("INSERT INTO pair VALUES (1, 2)", Statement.RETURN_GENERATED_KEYS);
-
+        assertThat(rows(statement.getGeneratedKeys())).isEmpty();
+        statement.executeUpdate("INSERT INTO pair VALUES (2, 2)");
         assertThat(rows(statement.getGeneratedKeys())).isEmpty();
     }
 
@@ -135,7 +136,9 @@ class GeneratedKeysTest {
         statement.executeUpdate("INSERT INTO pair VALUES (1, 1)" + upsert, Statement.RETURN_GENERATED_KEYS);
         assertThat(rows(statement.getGeneratedKeys())).isEmpty();
         statement.execute("INSERT INTO t(v) VALUES (0)" + upsert + " RETURNING v", Statement.RETURN_GENERATED_KEYS);
-        assertThatThrownBy(statement::getGeneratedKeys).hasMessageContaining("an upsert with a RETURNING clause");
+        assertThatThrownBy(statement::getGeneratedKeys).hasMessageContaining("an upsert reports it only");
+        statement.execute("INSERT INTO t(v) VALUES (0)" + upsert);
+        assertThatThrownBy(statement::getGeneratedKeys).hasMessageContaining("an upsert reports it only");
     }
 
     private List<String> keys(String sql, String... names) throws SQLException {

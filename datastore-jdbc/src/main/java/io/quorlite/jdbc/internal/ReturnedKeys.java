@@ -32,6 +32,9 @@ final class ReturnedKeys {
             WHERE type IN ('view', 'virtual')
               OR ?3 IS NULL AND EXISTS (SELECT 1 FROM pragma_table_info(?1) WHERE pk AND name = ?2 COLLATE NOCASE)""";
 
+    private static final String LAST_ROWID =
+            "SELECT last_insert_rowid() WHERE NOT EXISTS (SELECT 1 FROM pragma_table_list(?) WHERE wr)";
+
     /** A query of the driver on the statement's connection. */
     interface Lookup {
         /** Returns a list with the query's first row, or an empty list. */
@@ -99,7 +102,7 @@ final class ReturnedKeys {
     /** Returns each statement's rowid. If the application has not requested keys, only the last may be known. */
     private List<Rows> rowids(Lookup database) throws SQLException {
         List<Rows> keys = new ArrayList<>();
-        boolean inserted = false;
+        @Nullable SqlText lastInsert = null;
         for (int i = 0; i < returned.length; i++) {
             Rows upserted = returned[i];
             Long rowid = results.get(i).insertedRowid();
@@ -108,17 +111,19 @@ final class ReturnedKeys {
                 if (first.rows().isEmpty() || first.rows().get(0)[0] != null) { // NULL if the table has no rowids
                     keys.add(new Rows(List.of(ROWID), first));
                 }
-            } else if (text(i).returning() && GeneratedKeys.isUpsert(text(i))) {
+            } else if (GeneratedKeys.isUpsert(text(i))) {
                 throw unknown(
-                        "rowid", "an upsert with a RETURNING clause does not report it; read it from that clause");
+                        "rowid", "an upsert reports it only with RETURN_GENERATED_KEYS and without a RETURNING clause");
             } else if (rowid != null) {
                 keys.add(rowids(List.<@Nullable Object[]>of(new Object[] {rowid})));
             }
-            inserted |= text(i).inserts() && results.get(i).changes() > 0;
+            lastInsert = text(i).inserts() && results.get(i).changes() > 0 ? text(i) : lastInsert;
         }
-        return keys.isEmpty() && inserted && !selection.wanted()
-                ? List.of(rowids(database.firstRow("SELECT last_insert_rowid()")))
-                : keys;
+        if (!keys.isEmpty() || lastInsert == null || selection.wanted()) {
+            return keys;
+        }
+        List<String> table = GeneratedKeys.table(lastInsert);
+        return List.of(rowids(database.firstRow(LAST_ROWID, table.get(table.size() - 1))));
     }
 
     private static Rows rowids(List<@Nullable Object[]> rows) {
