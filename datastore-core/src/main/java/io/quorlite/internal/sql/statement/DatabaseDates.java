@@ -156,11 +156,14 @@ public final class DatabaseDates {
 
     /**
      * Returns the form that applies to a client: the recorded one or, if the database has neither a record nor a row,
-     * the client's own.
+     * the client's own. The shell's form applies only to a database without tables.
      */
     public Form formFor(Request.Dates client) throws SQLException {
         if (recorded() != Form.NONE || client == Request.Dates.NONE || client == Request.Dates.OLD_DRIVER) {
             return recorded();
+        }
+        if (client == Request.Dates.SHELL) { // its SQL may store any form in the tables of another client
+            return SqliteDatabase.queryLong(connection, "SELECT EXISTS(" + TABLES + ")") == 0 ? Form.UTC : Form.NONE;
         }
         if (!hadRows || client == Request.Dates.BOUND) {
             hadRows = hasRows();

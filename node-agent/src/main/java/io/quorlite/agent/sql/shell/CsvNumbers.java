@@ -1,7 +1,11 @@
 package io.quorlite.agent.sql.shell;
 
+import io.quorlite.jdbc.internal.value.UtcDates;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ExitCode;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -30,6 +34,7 @@ final class CsvNumbers {
     /** The digits of the number of days since 1900, which spreadsheets save for a date cell without a format. */
     private static final int SERIAL_DATE_DIGITS = 5;
 
+    private static final int YEAR_DIGITS = 4;
     private static final int SHOWN_CHARS_MAX = 60;
 
     /** A column that receives cells. */
@@ -160,6 +165,12 @@ final class CsvNumbers {
         if (cell.withPoint != null || cell.withComma != null) {
             return stored(cell, number(cell));
         }
+        Target target = targets.get(cell.column);
+        if (kind == ColumnKind.CONVERTED_TEXT
+                && target.utcDates
+                && DATE_TYPE.matcher(target.declaredType).find()) {
+            return utcDate(cell);
+        }
         if (kind == ColumnKind.CONVERTED_TEXT) {
             requireUnharmed(cell);
         }
@@ -205,6 +216,25 @@ final class CsvNumbers {
         return stored;
     }
 
+    /** Returns a date in the form {@code utc}, or null for a blank cell. Any other text would sort wrongly. */
+    private @Nullable String utcDate(Cell cell) {
+        String text = cell.text.strip();
+        try {
+            Class<?> type = text.indexOf(':') < 0 ? LocalDate.class : Instant.class;
+            Object date = text.indexOf('-') == YEAR_DIGITS ? UtcDates.FORM.read(text, type, null) : null;
+            if (date != null || text.isEmpty()) {
+                return date == null ? null : UtcDates.format(date);
+            }
+        } catch (DateTimeException expected) {
+            // reported below
+        }
+        throw error(
+                cell,
+                "is not a date in ISO format, so it would not sort with this database's dates",
+                "Write dates as 2024-02-01 or 2024-02-01 08:30:00, or import the file into a new table and convert"
+                        + " them with SQL. If your clients use another form, run PRAGMA quorlite_date_class = explicit.");
+    }
+
     /** Checks that text, such as a date without separators, keeps its meaning if SQLite converts it to a number. */
     private void requireUnharmed(Cell cell) {
         Matcher number = SQL_NUMBER.matcher(cell.text);
@@ -223,14 +253,6 @@ final class CsvNumbers {
                     cell,
                     "looks like a spreadsheet's serial date, which SQLite would read as a day before 4400 BC",
                     "Format the dates as 2024-02-01, and save the file again.");
-        }
-        Target target = targets.get(cell.column);
-        if (target.utcDates && DATE_TYPE.matcher(target.declaredType).find()) {
-            throw error(
-                    cell,
-                    "is a number, which sorts before all of this database's dates",
-                    "Write dates as 2024-02-01 08:30:00, or import the file into a new table and convert the numbers"
-                            + " with SQL. If your clients store dates as numbers, run PRAGMA quorlite_date_class = explicit.");
         }
         var unused = stored(cell, Objects.requireNonNull(DecimalMark.POINT.read(cell.text)));
     }

@@ -101,8 +101,21 @@ class DumpAndReadTest {
         assertThatThrownBy(() -> run("new", run("old", ".dump a"))).hasMessageContaining("convert-dates");
         assertThat(run("empty", run("old", ".dump") + form)).contains("explicit");
         assertThat(run("copy", run("new", ".dump") + form)).contains("utc");
-        Path csv = Files.writeString(temp.resolve("b.csv"), "d\n4070926800000\n");
-        assertThatThrownBy(() -> run("new", ".import " + csv + " b")).hasMessageContaining("sorts before");
+    }
+
+    @Test
+    void importStoresOnlyIsoDatesInTheDefaultForm() throws Exception {
+        run("new", "CREATE TABLE b(d TIMESTAMP);");
+        Path csv = temp.resolve("b.csv");
+        for (String cell : new String[] {"4070926800000", "02/01/2030", "08:30"}) {
+            Files.writeString(csv, "d\n" + cell + "\n");
+            assertThatThrownBy(() -> run("new", ".import " + csv + " b"))
+                    .hasMessageContaining("not a date in ISO format");
+        }
+        Files.writeString(csv, "d\n2024-02-01T08:30+01:00\n2024-02-02\n2024-02-03 08:30:00.5\n");
+
+        assertThat(run("new", ".import " + csv + " b\nSELECT group_concat(d, '/') FROM b;"))
+                .contains("2024-02-01 07:30:00/2024-02-02/2024-02-03 08:30:00.500");
     }
 
     @Test
