@@ -6,10 +6,8 @@ import static io.quorlite.testkit.sql.Statements.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import org.junit.jupiter.api.io.TempDir;
-import java.nio.file.Path;
-import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.Datastore;
+import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.jdbc.QuorliteDataSource;
 import io.quorlite.jdbc.internal.SessionConnection;
 import io.quorlite.jdbc.session.Request;
@@ -20,6 +18,7 @@ import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
 import io.quorlite.testkit.ClusterExtension;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -36,6 +35,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 

@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorlite.testing.SafetyVerdict;
 import io.quorlite.testkit.ClusterExtension;
 import java.math.BigDecimal;
-import java.math.MathContext;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -162,9 +161,7 @@ class NumericParametersTest {
         }
         for (String search : SEARCHES) {
             assertThat(bind(search, SHORT)).as(search).containsExactly("1");
-            if (!search.contains("BETWEEN")) {
-                assertOutOfRange(search, LONG);
-            }
+            assertOutOfRange(search, LONG);
             assertThat(bind(search, (1L << 53) + 1)).as(search).doesNotContain("1");
         }
     }
@@ -192,18 +189,13 @@ class NumericParametersTest {
                 .hasMessageContaining("separate parameter");
     }
 
-    @ParameterizedTest
-    @MethodSource("schemas")
-    void boundOrOperandMayHaveMoreDigitsThanADouble(String schema) throws SQLException {
-        create(schema, "REAL");
-        run(connection, "UPDATE t SET v = 3");
-        BigDecimal third = BigDecimal.ONE.divide(BigDecimal.valueOf(3), MathContext.DECIMAL128);
+    @Test
+    void operandOrBoundIsNotRounded() throws SQLException {
+        create("CREATE TABLE t(id INTEGER PRIMARY KEY, v %s DEFAULT 0)", "DECIMAL(19,2)");
 
-        assertThat(bind("SELECT id FROM t WHERE v > ?", third)).containsExactly("1");
-        assertThat(bind("SELECT id FROM t WHERE v BETWEEN 0 AND ?", LONG)).containsExactly("1");
-        assertThat(bind("UPDATE t SET v = round(v * ?, 2) RETURNING v", third)).containsExactly("1.0");
-        assertOutOfRange("UPDATE t SET v = ?1 WHERE v > ?1", third);
-        assertOutOfRange("UPDATE t SET v = min(v, ?)", third);
+        assertOutOfRange("UPDATE t SET v = v + ?", LONG);
+        assertOutOfRange("UPDATE t SET v = min(v, ?)", LONG);
+        assertOutOfRange("SELECT id FROM t WHERE v >= ?", new BigDecimal("0.100000000000000001"));
     }
 
     @Test

@@ -34,7 +34,6 @@ final class DecimalFunctions {
         add(connection, "decimal", 3, 3, call -> compute(decimal(call, 0), text(call, 1), decimal(call, 2)));
         add(connection, "decimal_text", 2, 2, call -> pad(decimal(call, 0), scale(decimal(call, 1))));
         add(connection, "decimal_store", 3, 1, DecimalFunctions::store);
-        add(connection, "decimal_read", 2, 1, DecimalFunctions::read);
         add(connection, "decimal_sum", 1, new Sum());
         add(connection, "number", 2, 2, call -> number(decimal(call, 0), scale(decimal(call, 1))));
         add(connection, "scale", 1, 1, call ->
@@ -79,17 +78,6 @@ final class DecimalFunctions {
     private static String pad(BigDecimal value, int scale) {
         return value.setScale(Math.max(scale, value.stripTrailingZeros().scale()))
                 .toPlainString();
-    }
-
-    /** Returns a column's value without the noise of a double. The second argument is the column's declared type. */
-    private static @Nullable Object read(SqlFunction call) throws SQLException, SqlFailure {
-        Object value = call.argument(0);
-        if (!(value instanceof Double)) {
-            decimal(value); // fails unless the value is a number's text
-            return value;
-        }
-        return DeclaredDecimals.withoutNoise(decimal(value), ColumnTypes.decimalScale(text(call, 1)))
-                .doubleValue();
     }
 
     /**

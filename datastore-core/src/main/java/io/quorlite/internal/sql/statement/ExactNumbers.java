@@ -41,19 +41,7 @@ final class ExactNumbers {
             }
             return new SqlValue.Text(decimal.text());
         }
-        if (number instanceof SqlValue.Null && usesOnlyMagnitude(targets)) {
-            number = SqlValue.of(new DecimalText(decimal.text()).toNearestDouble());
-        }
         return requireExact(index, value, number, targets);
-    }
-
-    /** Returns whether a parameter is only a bound or an operand, which SQLite computes with as a double anyway. */
-    private static boolean usesOnlyMagnitude(Set<Target> targets) {
-        boolean starts = targets.contains(Target.SCAN_START);
-        boolean ends = targets.contains(Target.SCAN_END);
-        return !targets.contains(Target.EXACT)
-                && !(starts && ends)
-                && (starts || ends || targets.contains(Target.MAGNITUDE));
     }
 
     /** @param number the parameter as a number; NULL if no number has its value */

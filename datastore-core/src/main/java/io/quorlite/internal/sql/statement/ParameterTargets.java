@@ -34,15 +34,7 @@ final class ParameterTargets {
         /** SQLite converts the value to a number. */
         NUMERIC,
         /** SQLite converts the value to a double, as for a REAL column. */
-        REAL,
-        /** The statement stores the value, returns it, or tests it for equality. */
-        EXACT,
-        /** The value is an operand of arithmetic, or of a comparison such as "less than". */
-        MAGNITUDE,
-        /** A scan of an index starts at the value. */
-        SCAN_START,
-        /** A scan of an index ends at the value. A scan for an equal value both starts and ends there. */
-        SCAN_END
+        REAL
     }
 
     // SQLite's codes for affinities, which are also the low bits of a comparison's operand P5.
@@ -81,7 +73,6 @@ final class ParameterTargets {
     /** A parameter, or a choice between values that contain parameters. */
     private static final class Value {
         final List<Value> choices;
-        boolean isNumber; // whether SQLite has converted the choices, so that their storage class no longer matters
         final Set<Target> targets = EnumSet.noneOf(Target.class);
 
         Value(Value... choices) {
@@ -159,11 +150,7 @@ final class ParameterTargets {
             case "SCopy" -> copy(at.p1, at.p2, 1);
             case "Copy" -> copy(at.p1, at.p2, at.p3 + 1);
             case "Move" -> copy(at.p1, at.p2, at.p3);
-            case "Eq", "Ne" -> compare(at, Target.EXACT);
-            case "Lt", "Le", "Gt", "Ge" -> compare(at, Target.MAGNITUDE);
-            case "SeekGE", "SeekGT", "SeekLE", "SeekLT" -> mark(at.p3, keys(at), Target.SCAN_START);
-            case "IdxGE", "IdxGT", "IdxLE", "IdxLT" -> mark(at.p3, keys(at), Target.SCAN_END);
-            case "ResultRow" -> mark(at.p1, at.p2, Target.EXACT);
+            case "Eq", "Ne", "Lt", "Le", "Gt", "Ge" -> compare(at);
             case "Affinity" -> convert(at.p1, at.p4);
             case "TypeCheck" -> convert(at.p1, strictAffinities(at.p4));
             case "Cast" -> convert(at.p1, String.valueOf(at.p2 <= TEXT ? TEXT : NUMERIC));
@@ -189,13 +176,8 @@ final class ParameterTargets {
             case "Yield" -> yieldRow();
             case "Null", "Integer", "Int64", "Real", "String", "String8", "Blob", "Rowid", "IdxRowid", "Not" ->
                 write(at.p2, null);
-            case "Add", "Subtract", "Multiply", "Divide", "Remainder" -> {
-                mark(at.p1, 1, Target.MAGNITUDE);
-                mark(at.p2, 1, Target.MAGNITUDE);
-                write(at.p3, null);
-            }
             case "Function", "PureFunc" -> call(at);
-            case "VColumn" -> write(at.p3, null);
+            case "VColumn", "Add", "Subtract", "Multiply", "Divide", "Remainder" -> write(at.p3, null);
             default -> {} // the other opcodes do not move or convert a parameter
         }
     }
@@ -234,19 +216,13 @@ final class ParameterTargets {
         writtenSinceYield.clear();
     }
 
-    private void compare(Instruction at, Target use) {
+    private void compare(Instruction at) {
         int affinity = at.p5 & AFFINITY_MASK;
-        for (int register : new int[] {at.p1, at.p3}) {
-            mark(register, 1, use);
-            if (affinity != 0 && affinity <= TEXT) { // DISTINCT compares rows with each other, without an affinity
-                mark(register, 1, affinity == TEXT ? Target.TEXT : Target.UNCONVERTED);
-            }
+        if (affinity != 0 && affinity <= TEXT) { // DISTINCT compares rows with each other, without an affinity
+            Target target = affinity == TEXT ? Target.TEXT : Target.UNCONVERTED;
+            mark(at.p1, 1, target);
+            mark(at.p3, 1, target);
         }
-    }
-
-    /** Returns the number of registers in the key of an index scan. */
-    private static int keys(Instruction at) {
-        return at.p4.matches("\\d{1,5}") ? Integer.parseInt(at.p4) : 1;
     }
 
     private void call(Instruction at) {
@@ -265,7 +241,7 @@ final class ParameterTargets {
         write(at.p3, result);
     }
 
-    /** Applies affinities to consecutive registers. */
+    /** Applies affinities to consecutive registers. A converted value is no longer the parameter. */
     private void convert(int first, String affinities) {
         for (int i = 0; i < affinities.length(); i++) {
             char affinity = affinities.charAt(i);
@@ -275,16 +251,12 @@ final class ParameterTargets {
             } else if (value != null) {
                 mark(value, Target.NUMERIC);
                 mark(affinity == REAL ? value : null, Target.REAL);
-                Value number = new Value(value);
-                number.isNumber = true;
-                registers.put(first + i, number);
             }
         }
     }
 
     private void makeRecord(Instruction at) {
         convert(at.p1, at.p4);
-        mark(at.p1, at.p2, Target.EXACT);
         Map<Integer, Value> record = new HashMap<>();
         for (int i = 0; i < at.p2; i++) {
             Value value = registers.get(at.p1 + i);
@@ -317,8 +289,7 @@ final class ParameterTargets {
         }
         for (Deque<Value> open = new ArrayDeque<>(List.of(value)); !open.isEmpty(); ) {
             Value next = open.pop();
-            boolean isMoot = next.isNumber && (target == Target.TEXT || target == Target.UNCONVERTED);
-            if (!isMoot && next.targets.add(target)) {
+            if (next.targets.add(target)) {
                 open.addAll(next.choices);
             }
         }

@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 final class DecimalColumn extends DecimalJdbcType {
     private static final long serialVersionUID = 1;
 
+    /** The number of zeros or nines after a column's last digit, from which on a stored value counts as rounded. */
+    private static final int NOISE_DIGITS = 5;
+
     private final String table;
     private final String column;
     private volatile @Nullable String declaredType;
@@ -89,19 +92,21 @@ final class DecimalColumn extends DecimalJdbcType {
 
     private void requireRoundedValues(Connection connection, String type) throws SQLException {
         int scale = ColumnTypes.decimalScale(type);
-        String suspects = "typeof(%1$s) = 'real' AND %1$s <> round(%1$s, %2$s)".formatted(column, scale);
+        // A much smaller difference than the last digit is the error of a double, which rounding may remove.
+        String suspects = "typeof(%1$s) = 'real' AND abs(%1$s - round(%1$s, %2$s)) > 1e-%3$s + abs(%1$s) * 1e-14"
+                .formatted(column, scale, scale + NOISE_DIGITS);
         try (Statement query = connection.createStatement();
-                ResultSet rows = query.executeQuery("SELECT %s FROM %s WHERE %s".formatted(column, table, suspects))) {
-            while (rows.next()) {
-                BigDecimal value = rows.getBigDecimal(1); // has no noise
-                if (value.stripTrailingZeros().scale() > scale) {
-                    throw new SQLDataException(
-                            ("cannot write %1$s.%2$s: it holds %3$s, which an update of that row would round to the type %4$s;"
-                                            + " give the column a larger scale, or round its values with"
-                                            + " UPDATE %1$s SET %2$s = quorlite_decimal(%2$s, 'round', %5$s) WHERE %6$s")
-                                    .formatted(table, column, value.toPlainString(), type, scale, suspects),
-                            "22003");
-                }
+                ResultSet rows =
+                        query.executeQuery("SELECT %s FROM %s WHERE %s LIMIT 1".formatted(column, table, suspects))) {
+            if (rows.next()) {
+                BigDecimal value = rows.getBigDecimal(1);
+
+                throw new SQLDataException(
+                        ("cannot write %1$s.%2$s: it holds %3$s, which an update of that row would round to the type %4$s;"
+                                        + " give the column a larger scale, or round its values with"
+                                        + " UPDATE %1$s SET %2$s = quorlite_decimal(%2$s, 'round', %5$s) WHERE %6$s")
+                                .formatted(table, column, value.toPlainString(), type, scale, suspects),
+                        "22003");
             }
         }
     }

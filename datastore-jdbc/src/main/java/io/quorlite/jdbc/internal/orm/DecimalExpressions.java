@@ -6,14 +6,12 @@ import static io.quorlite.jdbc.internal.orm.Operands.nameOf;
 
 import java.math.BigDecimal;
 import java.math.BigInteger;
-import java.util.List;
 import java.util.Objects;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.hibernate.metamodel.mapping.SelectableMapping;
 import org.hibernate.metamodel.mapping.SqlTypedMapping;
-import org.hibernate.sql.ast.spi.SqlAppender;
 import org.hibernate.sql.ast.tree.SqlAstNode;
 import org.hibernate.sql.ast.tree.expression.AggregateFunctionExpression;
 import org.hibernate.sql.ast.tree.expression.BinaryArithmeticExpression;
@@ -77,28 +75,7 @@ record DecimalExpressions(
             return asText.apply(parameter);
         }
         Expression computed = compute(node);
-        return computed == null ? withoutNoise(node) : computed;
-    }
-
-    /** Returns a value that comes from one decimal column as the driver reads it, and any other value unchanged. */
-    private static Expression withoutNoise(Expression node) {
-        if (node instanceof Distinct rows) {
-            return SqlTemplate.of("distinct ?1", withoutNoise(rows.getExpression()));
-        }
-        List<SelectableMapping> columns = columnsOf(node).distinct().toList();
-        if (columns.size() != 1 || !isDecimal(node)) {
-            return node;
-        }
-        String type = DecimalColumn.typeQuery(
-                Objects.toString(columns.get(0).getContainingTableExpression(), ""),
-                columns.get(0).getSelectionExpression());
-        SqlAstNode verbatim = walker -> ((SqlAppender) walker).appendSql(type);
-        String read = "quorlite_decimal_read(?1,(?2))";
-        // Most values have no noise, and skip the call.
-        return SqlTemplate.of(
-                node.getColumnReference() == null ? read : "iif(?1=round(?1," + scaleOf(node) + "),?1," + read + ")",
-                node,
-                verbatim);
+        return computed == null ? node : computed;
     }
 
     private static Stream<SelectableMapping> columnsOf(SqlAstNode node) {

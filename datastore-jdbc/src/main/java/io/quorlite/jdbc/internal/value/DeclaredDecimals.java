@@ -1,7 +1,6 @@
 package io.quorlite.jdbc.internal.value;
 
 import java.math.BigDecimal;
-import java.math.MathContext;
 import java.math.RoundingMode;
 import java.sql.SQLDataException;
 import java.util.regex.Matcher;
@@ -12,22 +11,7 @@ public final class DeclaredDecimals {
     private static final Pattern TYPE =
             Pattern.compile("(?i)(?:dec|decimal|numeric|number)\\s*\\(\\s*(\\d{1,4})\\s*(?:,\\s*(\\d{1,3})\\s*)?\\)");
 
-    /** The significant digits that every double keeps. */
-    private static final MathContext DOUBLE_DIGITS = new MathContext(15);
-
     private DeclaredDecimals() {}
-
-    /**
-     * Rounds a double's value to a scale if that changes none of its first 15 significant digits, as for
-     * 0.30000000000000004. Otherwise, or if the scale is 0, which a type without a scale has too, returns the value.
-     */
-    public static BigDecimal withoutNoise(BigDecimal real, int scale) {
-        if (scale == 0 || real.scale() <= scale) {
-            return real;
-        }
-        BigDecimal rounded = real.setScale(scale, RoundingMode.HALF_UP);
-        return rounded.round(DOUBLE_DIGITS).compareTo(real.round(DOUBLE_DIGITS)) == 0 ? rounded : real;
-    }
 
     /** Returns whether a type has a precision, as {@code DECIMAL(10, 2)} does. */
     public static boolean hasScale(String declaredType) {

@@ -82,8 +82,7 @@ public interface Getters extends ResultSet {
             return null;
         }
         int scale = declaredScale(column);
-        BigDecimal stored = Numbers.decimal(value);
-        BigDecimal number = value instanceof Double ? DeclaredDecimals.withoutNoise(stored, scale) : stored;
+        BigDecimal number = Numbers.decimal(value);
         return value instanceof Number && scale > number.scale() ? number.setScale(scale) : number;
     }
 

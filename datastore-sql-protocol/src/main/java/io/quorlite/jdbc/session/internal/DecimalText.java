@@ -38,16 +38,6 @@ public record DecimalText(String text) {
         }
     }
 
-    /** Returns the nearest finite double, or null if there is none. */
-    public @Nullable Double toNearestDouble() {
-        try {
-            double real = text.length() > LENGTH_MAX ? Double.NaN : new BigDecimal(text).doubleValue();
-            return Double.isFinite(real) ? real : null;
-        } catch (NumberFormatException notANumber) {
-            return null;
-        }
-    }
-
     /**
      * Returns the decimal that a finite double stands for: the shortest one that rounds to the double. A whole number
      * keeps all its digits, because a NUMERIC column stores it as an integer.

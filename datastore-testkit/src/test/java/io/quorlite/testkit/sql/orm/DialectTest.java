@@ -396,18 +396,10 @@ class DialectTest {
     }
 
     @Test
-    void removesTheNoiseOfADoubleAtTheDeclaredScale() {
-        sql.execute("UPDATE item SET price = 0.1 + 0.2");
-        assertResults("""
-                price -> 0.30
-                sum(price) -> 0.30
-                sum(distinct price) -> 0.30
-                max(price) -> 0.30
-                price * 3 -> 0.90""");
-        sql.execute("UPDATE item SET price = 10000000000000.01");
-        assertResults("price -> 10000000000000.01\nsum(price) -> 10000000000000.01");
-        sql.execute("UPDATE item SET price = 0.0375");
-        assertResults("price -> 0.0375\nsum(price) -> 0.0375");
+    void readsTheResultOfNativeArithmeticAsComparisonsSeeIt() {
+        sql.execute("UPDATE item SET price = 0.3 - 0.1");
+
+        assertResults("price -> 0.19999999999999998\nprice < 0.20");
     }
 
     @Test
@@ -415,7 +407,7 @@ class DialectTest {
         DataSource database = store.databases().dataSource("unrounded");
         JdbcTemplate old = new JdbcTemplate(database);
         old.execute("CREATE TABLE rate(id INTEGER PRIMARY KEY, factor NUMERIC(38, 2), exact TEXT);"
-                + "INSERT INTO rate VALUES (1, 0.1 + 0.2, '1'), (2, 0.0375, '1')");
+                + "INSERT INTO rate VALUES (1, 100.10 - 100, '1'), (2, 0.0375, '1')");
         try (SessionFactory rates = start(database, Rate.class, "none")) {
             Runnable edit = () -> rates.inTransaction(session -> session.find(Rate.class, 2).exact = BigDecimal.TEN);
             String remedy = "UPDATE Rate SET factor = quorlite_decimal(factor, 'round', 2)";
