@@ -204,7 +204,7 @@ public final class MemberOrders {
                         Optional.of(MembershipRequest.reason(response)).filter(text -> !text.isEmpty())));
     }
 
-    /** Changes a member's peer address. A member that starts at a new address also announces that address itself. */
+    /** Changes a member's peer address. Until then, the others reject a member that starts at a new address. */
     public CompletableFuture<MemberOutcome> move(long memberId, PeerAddress address) {
         return callbacks.after(withExpectedMembers(ATTEMPTS_MAX, known -> {
             if (isTaken(address, memberId, known)) {

@@ -316,10 +316,7 @@ public final class MemberChanges {
         addBackAsLearner(memberId, peer);
     }
 
-    /**
-     * Records a new peer address for a member. Established connections are unaffected, and the member may announce a
-     * newer address when it starts.
-     */
+    /** Records a new peer address for a member. Established connections are unaffected. */
     private void move(long memberId, PeerAddress address) throws ReplicationException, InterruptedException {
         requireNotLeaving(memberId);
         for (Member each : membership.members()) {

@@ -64,6 +64,7 @@ public final class MemberRegistry {
      */
     private final Set<Long> reportedRemoved = new HashSet<>();
 
+    private boolean hasUnsavedMove;
     private boolean closed;
 
     private MemberRegistry(Path file, AddressBook book) throws IOException {
@@ -90,9 +91,22 @@ public final class MemberRegistry {
                         "the member list in " + file + " is corrupt: its checksum does not match");
             }
             registry.put(decode(Arrays.copyOf(bytes, length)));
+            registry.noteMove(self);
         }
         registry.put(List.of(new Known(withoutRole(self), MembershipState.KNOWN)));
         return registry;
+    }
+
+    /** Treats a changed advertised address like one from {@link #move}, so that the peers have to confirm it. */
+    private synchronized void noteMove(Member self) {
+        Known stored = known.get(self.id());
+        if (stored != null
+                && hasAddress(stored.member())
+                && hasAddress(self)
+                && !moves.applied(stored.member()).peerAddress().equals(self.peerAddress())) {
+            moves.put(stored.member(), self.peerAddress());
+            hasUnsavedMove = true;
+        }
     }
 
     /** Returns {@code member} as an update of its name and client URLs that leaves its peer address unchanged. */
@@ -229,6 +243,10 @@ public final class MemberRegistry {
     private void save() throws IOException {
         if (closed) {
             return;
+        }
+        if (hasUnsavedMove) { // the registry file is about to lose the old address
+            moves.save();
+            hasUnsavedMove = false;
         }
         byte[] all = encode(known.values());
         byte[] bytes = Arrays.copyOf(all, all.length + CRC_BYTES);

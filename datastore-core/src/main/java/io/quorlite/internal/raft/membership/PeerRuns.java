@@ -167,7 +167,8 @@ public final class PeerRuns {
 
     private static String unconfirmedAddress(Member member) {
         return "the cluster has not confirmed the new address of " + member.name() + ". If " + member.name()
-                + " has moved, repeat its 'recover set-addresses' on the other nodes. If it is a copy, stop it";
+                + " is a copy, stop it. If it has moved, give the other members its address with 'etcdctl member update',"
+                + " MemberOrders.move or 'recover set-addresses'";
     }
 
     /** Returns why a run that has dialed this member must not connect, or null. */

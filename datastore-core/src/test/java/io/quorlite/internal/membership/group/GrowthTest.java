@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorlite.datastore.ClusterMembers;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.datastore.DatastoreException;
 import io.quorlite.datastore.DatastoreException.Kind;
 import io.quorlite.datastore.FailureKinds;
 import io.quorlite.datastore.GrowingCluster;
@@ -27,6 +28,7 @@ import io.quorlite.testing.SafetyVerdict;
 import io.quorlite.tls.TestCa;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
@@ -122,8 +124,9 @@ class GrowthTest {
         }
     }
 
+    /** A copy of a directory that was given another address looks the same, and must not take the member's place. */
     @Test
-    void movedMemberAnnouncesItsNewAddress() throws Exception {
+    void memberWithANewAddressIsRejectedUntilTheClusterConfirmsIt() throws Exception {
         try (GrowingCluster cluster = new GrowingCluster(temp, settings -> {})) {
             cluster.start("n1");
             cluster.addVoter("n2", 2);
@@ -131,8 +134,24 @@ class GrowthTest {
             cluster.stop("n2");
             PeerAddress moved = cluster.address("elsewhere");
 
-            cluster.open("n2", cluster.config("n2").peerAdvertise(moved).build());
+            for (int start = 0; start < 2; start++) {
+                cluster.stop("n2");
+                Datastore unconfirmed = cluster.open(
+                        "n2",
+                        cluster.config("n2")
+                                .peerAdvertise(moved)
+                                .requestTimeout(Duration.ofSeconds(2))
+                                .build());
+                assertThatThrownBy(() -> put(unconfirmed, "by the copy", "1"))
+                        .hasCauseInstanceOf(DatastoreException.class);
+            }
+            assertThat(cluster.member("n3").members())
+                    .extracting(Member::peerAddress)
+                    .doesNotContain(moved);
 
+            GrowingCluster.retried(() -> get(cluster.member("n1").memberOrders().move(2, moved)));
+
+            GrowingCluster.retried(() -> get(cluster.member("n2").checkLinearizable()));
             await(
                     "new address",
                     () -> cluster.member("n3").members().stream()
@@ -280,5 +299,27 @@ class GrowthTest {
                 .filter(each -> each.memberId() == memberId)
                 .findFirst()
                 .orElseThrow();
+    }
+
+    @Test
+    void memberThatReturnsToItsAddressNeedsNoConfirmation() throws Exception {
+        try (GrowingCluster cluster = new GrowingCluster(temp, settings -> {})) {
+            cluster.start("n1");
+            cluster.addVoter("n2", 2);
+            cluster.addVoter("n3", 3);
+            cluster.stop("n2");
+            cluster.open(
+                    "n2",
+                    cluster.config("n2")
+                            .peerAdvertise(cluster.address("elsewhere"))
+                            .build());
+            cluster.stop("n2");
+
+            Datastore returned = cluster.start("n2");
+
+            GrowingCluster.retried(() -> put(returned, "a", "1"));
+            cluster.awaitEqual();
+            assertThat(returned.members()).extracting(Member::peerAddress).contains(cluster.address("n2"));
+        }
     }
 }
