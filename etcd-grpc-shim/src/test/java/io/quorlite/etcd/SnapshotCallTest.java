@@ -10,6 +10,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.datastore.LoopbackCluster;
 import io.quorlite.etcd.proto.rpc.MaintenanceGrpc;
 import io.quorlite.etcd.proto.rpc.SnapshotRequest;
 import io.quorlite.etcd.proto.rpc.SnapshotResponse;
@@ -24,6 +25,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.concurrent.CompletableFuture;
@@ -160,6 +162,28 @@ class SnapshotCallTest {
                     throw e;
                 }
                 TimeUnit.MILLISECONDS.sleep(20);
+            }
+        }
+    }
+
+    @Test
+    void memberWithoutAQuorumSendsNoSnapshot() throws Exception {
+        try (LoopbackCluster cluster = new LoopbackCluster(
+                        folder.resolve("cluster"), config -> config.requestTimeout(Duration.ofSeconds(1)))
+                .startAll()) {
+            int survivor = cluster.leader();
+            cluster.stop((survivor + 1) % LoopbackCluster.SIZE);
+            cluster.stop((survivor + 2) % LoopbackCluster.SIZE);
+            try (EtcdServer alone = EtcdServer.start(
+                    cluster.member(survivor),
+                    EtcdServerConfig.builder().listen("127.0.0.1", 0).build())) {
+                channel.shutdownNow();
+                channel = NettyChannelBuilder.forAddress("127.0.0.1", alone.port())
+                        .usePlaintext()
+                        .build();
+
+                assertThatThrownBy(() -> snapshot().next())
+                        .hasMessageContainingAll("FAILED_PRECONDITION", "may lack acknowledged writes", "--stale");
             }
         }
     }

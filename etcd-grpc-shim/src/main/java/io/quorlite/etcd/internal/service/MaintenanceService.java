@@ -33,8 +33,11 @@ import io.quorlite.etcd.proto.rpc.StatusRequest;
 import io.quorlite.etcd.proto.rpc.StatusResponse;
 import io.quorlite.internal.support.Futures;
 import io.quorlite.replication.ReplicationStatus;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -195,10 +198,26 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
         FileStreamer<SnapshotResponse> streamer = new FileStreamer<>(
                 (ServerCallStreamObserver<SnapshotResponse>) client, this::snapshotChunk, SNAPSHOT_IDLE_TIMEOUT);
         try {
-            snapshots.execute(() -> streamer.send(store::openEtcdSnapshot));
+            snapshots.execute(() -> streamer.send(this::openCurrentSnapshot));
         } catch (RejectedExecutionException full) {
             client.onError(StatusMapper.of(DatastoreException.Kind.OVERLOADED).asRuntimeException());
         }
+    }
+
+    /**
+     * Unlike etcd, requires a quorum, because the client could not tell that its snapshot lacks acknowledged writes.
+     */
+    private FileChannel openCurrentSnapshot() throws IOException {
+        try {
+            var unused = store.checkLinearizable().join();
+        } catch (CompletionException e) {
+            throw Status.FAILED_PRECONDITION
+                    .withDescription("cannot save a snapshot, because this member may lack acknowledged writes: "
+                            + Futures.unwrap(e).getMessage() + ". Use a member that has a quorum. To save this member's"
+                            + " data anyway, run on its host: node-agent backup create --format etcd --stale")
+                    .asRuntimeException();
+        }
+        return store.openEtcdSnapshot();
     }
 
     private SnapshotResponse snapshotChunk(ByteString part, long remainingBytes) {
