@@ -178,7 +178,7 @@ final class ClusterSummary {
                 backup,
                 degraded(
                         members,
-                        new RestartAdvice(known),
+                        new RestartAdvice(known, statuses),
                         quorum,
                         alarms,
                         partial.cause() != null ? partial.cause() : PartialFailures.cutLink(local, members, responses),

@@ -5,6 +5,7 @@ import io.quorlite.node.internal.admin.api.ClusterStatus;
 import io.quorlite.node.internal.admin.api.ClusterStatus.Quorum;
 import io.quorlite.node.internal.admin.api.MemberStatus;
 import io.quorlite.node.internal.admin.api.NodeRecord;
+import io.quorlite.node.internal.admin.api.NodeStatus;
 import io.quorlite.node.internal.admin.status.ClusterSummary.KnownMember;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -16,7 +17,10 @@ import java.util.stream.Collectors;
 final class RestartAdvice {
     private final Map<String, String> directories = new HashMap<>();
 
-    RestartAdvice(List<KnownMember> known) {
+    private final List<NodeStatus> statuses;
+
+    RestartAdvice(List<KnownMember> known, List<NodeStatus> statuses) {
+        this.statuses = statuses;
         for (KnownMember one : known) {
             NodeRecord published = one.nodeRecord();
             if (published != null && published.directory() != null) {
@@ -58,6 +62,7 @@ final class RestartAdvice {
         return ClusterStatus.NO_LEADER + ": " + quorum.healthy() + " of " + quorum.voters() + " voters reachable"
                 + (reachable.isEmpty() ? "" : " (" + reachable + ")") + "."
                 + (unreachable.isEmpty() ? " An election is in progress." : " Not reachable: " + unreachable + ".")
+                + forgottenWrites(voters, quorum)
                 + (quorum.holds()
                         ? ""
                         : " Start or reconnect them" + startCommands(down) + "."
@@ -65,6 +70,28 @@ final class RestartAdvice {
                                         ? " If their addresses have changed, see: node-agent help recover set-addresses."
                                         : "")
                                 + " Only if they are permanently lost, see: node-agent help recover");
+    }
+
+    /**
+     * Returns why the other voters wait for a voter that has applied entries which a quorum lacks, or an empty string
+     * if there is no such voter. Raft rules that state out, unless disks were rolled back.
+     */
+    private String forgottenWrites(List<MemberStatus> voters, Quorum quorum) {
+        List<NodeStatus> responding = statuses.stream()
+                .filter(status -> voters.stream().anyMatch(voter -> voter.id().equals(status.id())))
+                .toList();
+        for (NodeStatus ahead : responding) {
+            long lacking = responding.stream()
+                    .filter(other ->
+                            other.position().lastIndex() < ahead.position().appliedIndex())
+                    .count();
+            if (lacking >= quorum.needed()) {
+                return " " + ahead.name() + " has committed writes that a quorum has lost, probably in a rollback of"
+                        + " disks, so the others wait for " + ahead.name() + " to lead. Repair " + ahead.name()
+                        + " while the others are stopped. Without " + ahead.name() + ", they lose those writes.";
+            }
+        }
+        return "";
     }
 
     /** Returns a colon and the commands that start the nodes, or an empty string if no node has such a command. */

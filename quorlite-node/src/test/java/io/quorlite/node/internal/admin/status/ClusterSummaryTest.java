@@ -231,6 +231,20 @@ class ClusterSummaryTest extends SummaryInputs {
     }
 
     @Test
+    void namesTheVoterThatAnElectionWaitsForAfterARollback() {
+        voters(3);
+        answers.put(1L, MemberResponse.of(status(1, 0, 1_000, ENDS)));
+        answers.put(2L, MemberResponse.of(status(2, 0, 900, ENDS)));
+        lastIndex = 900;
+        answers.put(3L, MemberResponse.of(status(3, 0, 900, ENDS)));
+        assertThat(summary(1, 0).degraded()).endsWith("An election is in progress.");
+
+        answers.put(2L, MemberResponse.of(status(2, 0, 900, ENDS)));
+
+        assertThat(summary(1, 0).degraded()).contains("n1 has committed writes that a quorum has lost");
+    }
+
+    @Test
     void faultToleranceDependsOnReachableVoters() {
         voters(5);
         for (long id = 1; id <= 5; id++) {

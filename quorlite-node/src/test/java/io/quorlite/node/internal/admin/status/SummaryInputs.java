@@ -28,6 +28,8 @@ abstract class SummaryInputs {
 
     @Nullable String adminAddress = "127.0.0.1:2382";
 
+    long lastIndex = 1_000;
+
     final List<NodeStatus.Progress> progress = new ArrayList<>();
 
     NodeStatus.@Nullable Disk disk; // this and the next fields apply to statuses created afterwards
@@ -65,7 +67,7 @@ abstract class SummaryInputs {
                 new NodeStatus.Identity("c1f277aa00000000", hex(id), "n" + id, "1.4.0", 4711),
                 new NodeStatus.Raft(
                         id == leaderId ? "leader" : "follower", leaderId != 0, leaderId == 0 ? null : hex(leaderId), 7),
-                new NodeStatus.Position(48_213, 1, 1_000, applied, 1_000),
+                new NodeStatus.Position(48_213, 1, 1_000, applied, lastIndex),
                 new NodeStatus.Size(1_200_000_000L, 1_100_000_000L, 8_000_000_000L),
                 alarms,
                 end,
