@@ -18,6 +18,8 @@ import java.util.List;
  *     of its last change
  * @param databases the names of the SQL databases in the backup
  * @param leftOut the names of the cluster's SQL databases that are missing from the backup
+ * @param lineage the IDs of this backup and of the cluster's earlier backups, with which pruning proves ancestry. It is
+ *     empty if no quorum has recorded this backup
  */
 public record Backup(
         long clusterId,
@@ -29,14 +31,15 @@ public record Backup(
         String version,
         Instant created,
         List<String> databases,
-        List<String> leftOut) {
+        List<String> leftOut,
+        String lineage) {
 
     public Backup {
         databases = List.copyOf(databases);
         leftOut = List.copyOf(leftOut);
     }
 
-    /** Creates the metadata of a backup without SQL databases. */
+    /** Creates the metadata of a backup without SQL databases and without a lineage. */
     public Backup(
             long clusterId,
             String clusterName,
@@ -46,7 +49,18 @@ public record Backup(
             int hash,
             String version,
             Instant created) {
-        this(clusterId, clusterName, member, revision, compactRevision, hash, version, created, List.of(), List.of());
+        this(
+                clusterId,
+                clusterName,
+                member,
+                revision,
+                compactRevision,
+                hash,
+                version,
+                created,
+                List.of(),
+                List.of(),
+                "");
     }
 
     /**

@@ -26,6 +26,7 @@ final class BackupMetadata {
     private static final String DATABASES = "sql_databases";
 
     private static final String LEFT_OUT = "sql_databases_left_out";
+    private static final String LINEAGE = "lineage";
 
     private BackupMetadata() {}
 
@@ -41,7 +42,8 @@ final class BackupMetadata {
                 backup.version(),
                 backup.created(),
                 List.copyOf(names),
-                List.copyOf(missingNames));
+                List.copyOf(missingNames),
+                backup.lineage());
     }
 
     static Map<String, String> toRows(Backup backup) {
@@ -60,6 +62,9 @@ final class BackupMetadata {
         }
         if (!backup.leftOut().isEmpty()) {
             metadata.put(LEFT_OUT, String.join(" ", backup.leftOut()));
+        }
+        if (!backup.lineage().isEmpty()) {
+            metadata.put(LINEAGE, backup.lineage());
         }
         return metadata;
     }
@@ -89,7 +94,8 @@ final class BackupMetadata {
                     text(metadata, "version"),
                     Instant.parse(text(metadata, "created")),
                     names(metadata, DATABASES),
-                    names(metadata, LEFT_OUT));
+                    names(metadata, LEFT_OUT),
+                    metadata.getOrDefault(LINEAGE, ""));
         } catch (NumberFormatException | DateTimeException e) {
             throw new DamagedBackupException("the backup's metadata is malformed: " + e.getMessage());
         }

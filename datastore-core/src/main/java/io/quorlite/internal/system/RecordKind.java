@@ -43,7 +43,7 @@ public enum RecordKind {
             Carry.REBUILT,
             "the progress of backups and restores",
             "backup/state",
-            "backup/file/",
+            "backup/lineage",
             "backup/manual",
             "backup/continuous",
             "backup/time",

@@ -25,8 +25,8 @@ class BackupHeaderFuzzTest extends FuzzTarget {
     private static final long FILE_BYTES = 5_000;
     private static final int FRAME_BYTES = 2 * Integer.BYTES;
     private static final int FOOTER_BYTES = 28;
-    private static final Backup BACKUP =
-            new Backup(7, "c", "n1", 9, 2, -1, "0.6.0", Instant.EPOCH, List.of("a", "b"), List.of("x"));
+    private static final Backup BACKUP = new Backup(
+            7, "c", "n1", 9, 2, -1, "0.6.0", Instant.EPOCH, List.of("a", "b"), List.of("x"), "AAAAAAAA BBBBBBBB");
     private static final PackedHeader PACKED =
             PackedHeader.of(BACKUP, 100, true, 10).withFileBytes(FILE_BYTES);
 

@@ -4,6 +4,7 @@ import io.quorlite.backup.Backup;
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.datastore.DatastoreException.Kind;
 import io.quorlite.internal.backup.BackupFiles;
+import io.quorlite.internal.backup.BackupLineage;
 import io.quorlite.internal.backup.checksum.EtcdHash;
 import io.quorlite.internal.etcdformat.EtcdWriter;
 import io.quorlite.internal.etcdformat.bolt.BoltWriter;
@@ -22,6 +23,7 @@ import io.quorlite.internal.storage.sqlite.DatabaseSize;
 import io.quorlite.internal.storage.sqlite.InsufficientSpaceException;
 import io.quorlite.internal.storage.sqlite.Throttle;
 import io.quorlite.internal.support.Loggers;
+import io.quorlite.members.ClusterRecords;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -29,6 +31,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
@@ -50,6 +53,7 @@ public final class BackupCalls {
     private final StoreSnapshots snapshots;
     private final DiskSpace disk;
     private final ReadPath reads;
+    private final LineageRecorder lineage;
     private final InstantSource clock;
     private final ReentrantLock inProgress = new ReentrantLock();
     private final BackupDownloads downloads;
@@ -60,6 +64,7 @@ public final class BackupCalls {
             StoreSnapshots snapshots,
             DiskSpace disk,
             ReadPath reads,
+            ClusterRecords records,
             InstantSource clock,
             LongSupplier nanoClock) {
         this.directory = directory;
@@ -67,6 +72,7 @@ public final class BackupCalls {
         this.snapshots = snapshots;
         this.disk = disk;
         this.reads = reads;
+        this.lineage = new LineageRecorder(records);
         this.clock = clock;
         this.downloads = new BackupDownloads(directory.staging(), nanoClock);
     }
@@ -86,7 +92,7 @@ public final class BackupCalls {
 
     /** Creates a temporary backup in etcd's snapshot format and opens it for download. */
     public FileChannel openForEtcd() throws IOException {
-        return downloads.open(file -> write(file, unusedCopy -> {
+        return downloads.open(file -> write(file, (unusedCopy, unusedCurrent) -> {
             BackupFiles.createPrivate(file);
             state.requireService();
             if (snapshots.databaseBytes() > 0) {
@@ -138,14 +144,16 @@ public final class BackupCalls {
      * @param without the names of the SQL databases to exclude
      */
     public Backup write(Path file, Set<String> without) throws IOException {
-        return write(file, copy -> {
+        return write(file, (copy, current) -> {
             Instant copied = now(); // copying and hashing can take minutes, while clients write
+            BackupLineage before = lineage.current();
             StorePosition position = snapshots.copyTo(copy, without).position();
+            String recorded = current ? lineage.record(before) : "";
             Throttle throttle = throttle();
             return BackupFiles.write(
                     copy,
                     file,
-                    describe(position, StoreFile.hash(copy, throttle).hash(), copied),
+                    describe(position, StoreFile.hash(copy, throttle).hash(), copied, recorded),
                     throttle);
         });
     }
@@ -153,7 +161,8 @@ public final class BackupCalls {
     /** Writes a backup in one file format. May copy the member's data to the temporary path {@code copy} first. */
     @FunctionalInterface
     private interface Format<T> {
-        T write(Path copy) throws IOException;
+        /** @param current whether a quorum has confirmed that this member has all acknowledged writes */
+        T write(Path copy, boolean current) throws IOException;
     }
 
     private <T> T write(Path file, Format<T> format) throws IOException {
@@ -165,9 +174,9 @@ public final class BackupCalls {
             BackupFiles.requireNew(file);
             requireData();
             requireSpace(file);
-            catchUp();
+            boolean current = catchUp();
             Files.deleteIfExists(copy);
-            return format.write(copy);
+            return format.write(copy, current);
         } finally {
             try {
                 Files.deleteIfExists(copy);
@@ -188,15 +197,17 @@ public final class BackupCalls {
 
     /**
      * Waits until all writes acknowledged so far are applied. If no quorum is reachable, the backup proceeds with the
-     * local data, because this may be the last surviving member.
+     * local data, because this may be the last surviving member. Returns whether a quorum has responded.
      */
-    private void catchUp() {
+    private boolean catchUp() {
         try {
             var unused = reads.check().join();
+            return true;
         } catch (CompletionException e) {
             log.warn(
                     "the backup may lack the newest writes because the linearizable read failed: {}",
                     ExceptionMapper.of(e).getMessage());
+            return false;
         }
     }
 
@@ -228,14 +239,14 @@ public final class BackupCalls {
      * @param hash the hash of the copied data
      */
     Backup describe(StorePosition position, int hash) {
-        return describe(position, hash, now());
+        return describe(position, hash, now(), "");
     }
 
     private Instant now() {
         return Instant.ofEpochMilli(clock.millis());
     }
 
-    private Backup describe(StorePosition position, int hash, Instant created) {
+    private Backup describe(StorePosition position, int hash, Instant created, String lineage) {
         MemberIdentity identity = directory.identity();
         String version = BackupCalls.class.getPackage().getImplementationVersion();
         return new Backup(
@@ -246,6 +257,9 @@ public final class BackupCalls {
                 position.compactRevision(),
                 hash,
                 version == null ? "development" : version,
-                created);
+                created,
+                List.of(),
+                List.of(),
+                lineage);
     }
 }

@@ -35,8 +35,8 @@ public record BackupParts(
             HealthParts health,
             NodeThreads threads,
             LongSupplier nanoClock) {
-        BackupCalls calls =
-                new BackupCalls(directory, state, snapshots, health.disk(), reads, InstantSource.system(), nanoClock);
+        BackupCalls calls = new BackupCalls(
+                directory, state, snapshots, health.disk(), reads, records, InstantSource.system(), nanoClock);
         RestorePreflight preflight = new RestorePreflight(
                 log.replication(),
                 records,

@@ -40,6 +40,9 @@ final class BackupPruneCommand extends AgentCommand {
             description = "Also prune manual backups. --keep applies to each cluster's backups separately.")
     boolean all;
 
+    @Option(names = "--force", description = "Also delete old backups that may have writes which the kept ones lack.")
+    boolean force;
+
     @Option(names = "--dry-run", description = "List the backups that would be deleted, and delete nothing.")
     boolean dryRun;
 
@@ -78,7 +81,7 @@ final class BackupPruneCommand extends AgentCommand {
                                 trustEncrypted ? null : this::passphrase,
                                 new SourceProgress(this),
                                 what -> err().println("skipped " + what))
-                        .prune(all, dryRun);
+                        .prune(all, force, dryRun);
                 stored = outcome.counted();
                 surplus = outcome.surplus();
             }

@@ -1,6 +1,8 @@
 package io.quorlite.agent.data.backup;
 
+import io.quorlite.backup.Backup;
 import io.quorlite.backup.DamagedBackupException;
+import io.quorlite.internal.backup.BackupLineage;
 import io.quorlite.internal.backup.Passphrase;
 import io.quorlite.internal.backup.WrongPassphraseException;
 import io.quorlite.internal.storage.sqlite.Throttle;
@@ -15,6 +17,7 @@ import io.quorlite.node.internal.data.backup.targets.ArchivedObjectException;
 import io.quorlite.node.internal.data.backup.targets.BackupTarget;
 import io.quorlite.node.internal.support.error.ErrorTranslator;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -25,11 +28,13 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Deletes the backups that are older than each cluster's newest {@code keep} intact backups. Unlike the scheduler,
- * which trusts the backup that it has just written, this verifies every backup that it keeps.
+ * which trusts the backup that it has just written, this verifies every backup that it keeps. A backup is deleted only
+ * if a kept one is proven to descend from it.
  *
  * @param passphrases returns the passphrase of the encrypted backup at a location; null to count encrypted backups as
  *     intact
@@ -41,6 +46,9 @@ public record BackupPruning(
         @Nullable Function<String, Passphrase> passphrases,
         DownloadedBackup.Listener downloads,
         Consumer<String> skipped) {
+    private static final String UNPROVEN = "no kept backup is known to descend from it, so it may have the only copy"
+            + " of some writes. To delete it anyway, add --force";
+
     /** @param counted the number of backups that were considered, including the {@code surplus} */
     public record Outcome(int counted, List<Entry> surplus) {}
 
@@ -48,8 +56,9 @@ public record BackupPruning(
      * Selects the surplus backups, and deletes them unless {@code dryRun} is set.
      *
      * @param all whether manual backups count too, and not only scheduled ones
+     * @param force whether to also delete old backups that are not proven to be ancestors of a kept one
      */
-    public Outcome prune(boolean all, boolean dryRun) throws IOException {
+    public Outcome prune(boolean all, boolean force, boolean dryRun) throws IOException {
         List<Entry> surplus = new ArrayList<>();
         Map<String, Entry> entries = new HashMap<>();
         Map<Long, List<Stored>> clusters = new TreeMap<>();
@@ -71,7 +80,7 @@ public record BackupPruning(
             List<Entry> newestFirst = Retention.newestFirst(cluster).stream()
                     .map(one -> Objects.requireNonNull(entries.get(one.name())))
                     .toList();
-            surplus.addAll(surplus(newestFirst));
+            surplus.addAll(surplus(newestFirst, force));
         }
         if (!dryRun) {
             catalog.target()
@@ -94,16 +103,32 @@ public record BackupPruning(
     }
 
     /**
-     * Returns the backups of one cluster that can be deleted: those older than its newest {@link #keep} intact backups.
+     * Returns the backups of one cluster that can be deleted: the ancestors of its newest {@link #keep} intact backups.
      */
-    private List<Entry> surplus(List<Entry> newestFirst) throws IOException {
+    private List<Entry> surplus(List<Entry> newestFirst, boolean force) throws IOException {
+        List<BackupLineage> kept = new ArrayList<>();
         List<Entry> rest = newestFirst;
-        int missing = keep;
-        while (missing > 0 && rest.size() > missing) {
-            missing -= isIntact(rest.get(0)) ? 1 : 0;
+        while (kept.size() < keep && rest.size() > keep - kept.size()) {
+            if (isIntact(rest.get(0))) {
+                kept.add(BackupLineage.of(backupOf(rest.get(0))));
+            }
             rest = rest.subList(1, rest.size());
         }
-        return missing == 0 ? rest : List.of();
+        Predicate<Backup> isAncestor = BackupLineage.ancestorsOf(
+                kept, newestFirst.stream().map(BackupPruning::backupOf).toList());
+        List<Entry> surplus = new ArrayList<>();
+        for (Entry entry : kept.size() < keep ? List.<Entry>of() : rest) {
+            if (force || isAncestor.test(backupOf(entry))) {
+                surplus.add(entry);
+            } else {
+                skip(entry, UNPROVEN);
+            }
+        }
+        return surplus;
+    }
+
+    private static Backup backupOf(Entry entry) {
+        return Objects.requireNonNull(entry.backup());
     }
 
     private boolean isIntact(Entry entry) throws IOException {
@@ -124,6 +149,8 @@ public record BackupPruning(
                 }
             }
             return true;
+        } catch (NoSuchFileException e) {
+            skip(entry, "it was deleted meanwhile");
         } catch (DamagedBackupException e) {
             skip(entry, e.getMessage());
         } catch (ArchivedObjectException e) {

@@ -3,12 +3,16 @@ package io.quorlite.agent.cli.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.agent.cli.CommandLines;
+import io.quorlite.agent.data.backup.BackupPruning;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.internal.backup.Passphrase;
 import io.quorlite.internal.backup.TestEncryption;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.Op;
+import io.quorlite.node.internal.data.backup.BackupCatalog;
+import io.quorlite.node.internal.data.backup.DownloadedBackup;
+import io.quorlite.testing.Directories;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -19,6 +23,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -26,6 +31,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(120)
 class BackupPruneCommandTest {
+    private static final DownloadedBackup.Listener NO_PROGRESS = new DownloadedBackup.Listener() {
+        @Override
+        public void downloading(long receivedBytes, long totalBytes) {}
+
+        @Override
+        public void stepEnded() {}
+    };
+
     @TempDir
     Path folder;
 
@@ -144,5 +157,59 @@ class BackupPruneCommandTest {
                         passphrase.toString()))
                 .isZero();
         assertThat(names(encrypted)).containsExactly("3.enc", "4.enc");
+    }
+
+    /** The rolled-back node has the higher revisions, so the backup with the lost write looks like the older one. */
+    @Test
+    void keepsTheBackupOfRolledBackWritesUnlessForced() throws Exception {
+        Path backups = Files.createDirectory(folder.resolve("backups"));
+        writeAndBackUp("original", 1, backups.resolve("common.db"));
+        Directories.copy(folder.resolve("original"), folder.resolve("image"));
+        writeAndBackUp("original", 1, backups.resolve("lost.db"));
+        writeAndBackUp("image", 2, backups.resolve("older.db"));
+        writeAndBackUp("image", 2, backups.resolve("newest.db"));
+
+        assertThat(run("backup", "prune", "--keep", "1", "--all", backups.toString()))
+                .isZero();
+        assertThat(names(backups)).containsExactly("lost.db", "newest.db");
+        assertThat(err.toString()).contains("skipped " + backups.resolve("lost.db"), "--force");
+
+        assertThat(run("backup", "prune", "--keep", "1", "--all", "--force", backups.toString()))
+                .isZero();
+        assertThat(names(backups)).containsExactly("newest.db");
+    }
+
+    private void writeAndBackUp(String data, int writes, Path file) throws Exception {
+        try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(folder.resolve(data)))) {
+            store.checkLinearizable().get(30, TimeUnit.SECONDS);
+            for (int i = 0; i < writes; i++) {
+                store.put(Op.Put.of(Bytes.utf8(data), Bytes.utf8("value"))).get(30, TimeUnit.SECONDS);
+            }
+            store.backup(file);
+        }
+    }
+
+    /** The schedule deletes the newest backup after the listing, while the command asks for its passphrase. */
+    @Test
+    void backupThatVanishesMeanwhileDoesNotCount() throws Exception {
+        Path plain = Files.createDirectory(folder.resolve("plain"));
+        Passphrase passphrase =
+                Passphrase.in(Files.writeString(folder.resolve("passphrase"), "correct horse battery staple\n"));
+        String prefix = "scheduled-" + backups(plain) + "-2030010";
+        Path newest = plain.resolve(prefix + "4-000000.db.enc");
+        TestEncryption.encrypt(plain.resolve(prefix + "4-000000.db"), newest, passphrase);
+        Files.delete(plain.resolve(prefix + "4-000000.db"));
+
+        try (BackupCatalog catalog = BackupCatalog.open(plain.toString(), () -> {
+            throw new AssertionError("a directory needs no S3 settings");
+        })) {
+            Function<String, Passphrase> deleting = location -> {
+                assertThat(newest.toFile().delete()).isTrue();
+                return passphrase;
+            };
+            new BackupPruning(catalog, 1, deleting, NO_PROGRESS, what -> {}).prune(false, false, false);
+        }
+
+        assertThat(names(plain)).containsExactly("by-hand.db", prefix + "3-000000.db");
     }
 }

@@ -50,6 +50,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -177,6 +178,9 @@ public final class Node implements AutoCloseable {
 
         status.reportWarnings(() -> MissingBackupWarnings.of(
                 store.system(), store.databases().names(), backupScheduler.settings(), Instant.now()));
+        status.reportWarnings(() -> Stream.ofNullable(backupScheduler.divergedBackups())
+                .map(text -> new ClusterStatus.Warning("W-BACKUP-DIVERGED", text))
+                .toList());
         shared.listen(effective -> {
             store.historyRetention(RetentionSettings.of(effective));
             backupScheduler.reload();

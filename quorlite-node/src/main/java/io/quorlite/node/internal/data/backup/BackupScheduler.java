@@ -26,7 +26,6 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -36,6 +35,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -70,7 +70,7 @@ public final class BackupScheduler implements AutoCloseable {
     private volatile BackupSettings settings;
     private volatile boolean closed;
     private String lastProblem = "";
-    private List<String> lastUnproven = List.of();
+    private final ForeignBackups foreign = new ForeignBackups();
 
     /** The source of the cluster's CA, for backups that include it. */
     @FunctionalInterface
@@ -135,6 +135,7 @@ public final class BackupScheduler implements AutoCloseable {
                     records.sync().get(CALL_SECONDS, TimeUnit.SECONDS);
                     current = true;
                 }
+                surveyIfDue();
                 left = backUpIfDue();
             } catch (ExecutionException | TimeoutException | DatastoreException e) {
                 LOG.debug("cannot read the cluster's backup state", e);
@@ -210,12 +211,11 @@ public final class BackupScheduler implements AutoCloseable {
             long atMillis = Instant.now().toEpochMilli();
             Made made =
                     new Made(self, node, file, written.bytes(), written.revision(), atMillis, schedule.everyMillis());
-            OwnBackups ancestors = new OwnBackups(records, self, own.directory());
-            report(state -> new BackupState(made, null, null), ancestors.add(written.name(), written.revision()));
+            report(state -> new BackupState(made, null, null));
             LOG.info("backup created file={} revision={} bytes={}", file, made.revision(), made.bytes());
             AuditLog.ofNode("scheduled-backup", file);
             lastProblem = "";
-            warnOfUnproven(own, writer.prune(schedule.keep(), written, ancestors));
+            writer.prune(schedule.keep(), written, survey -> foreign.found(own.directory(), survey));
         } catch (IOException | RuntimeException e) {
             if (closed) {
                 releaseClaim(self);
@@ -228,16 +228,26 @@ public final class BackupScheduler implements AutoCloseable {
         }
     }
 
-    private void warnOfUnproven(BackupSettings own, List<String> names) {
-        if (!names.isEmpty() && !names.equals(lastUnproven)) {
-            LOG.warn(
-                    "scheduled backups in {} are kept, because this cluster has no record of them: {}. After a rollback"
-                            + " or a copy of a disk, they may have writes that the cluster lacks. Backups of release"
-                            + " 0.6 have no record either. Delete them when you no longer need them",
-                    own.directory(),
-                    String.join(", ", names));
+    /** Looks for the backups of another history, so that a node reports its rollback before its next backup is due. */
+    private void surveyIfDue() {
+        BackupSettings own = settings;
+        if (!foreign.isSurveyDue(own.directory())) {
+            return;
         }
-        lastUnproven = names;
+        try (BackupCatalog catalog = BackupCatalog.open(own.directory(), own::s3)) {
+            foreign.found(
+                    own.directory(),
+                    own.createsDirectory() && Files.notExists(Path.of(own.directory()))
+                            ? ScheduledFiles.Survey.EMPTY
+                            : new ScheduledWriter(store, staging, catalog).survey());
+        } catch (IOException | RuntimeException e) {
+            LOG.debug("cannot list the scheduled backups; retrying", e);
+        }
+    }
+
+    /** Returns the warning about backups that may have writes which the cluster lacks, or null if there are none. */
+    public @Nullable String divergedBackups() {
+        return foreign.warning();
     }
 
     private Packing packing(BackupSettings own) throws IOException {
@@ -294,14 +304,12 @@ public final class BackupScheduler implements AutoCloseable {
     /**
      * Applies {@code change} to the replicated backup state, with retries. If all attempts fail, logs a warning; the
      * next backup then updates the state.
-     *
-     * @param more further changes for the same transaction
      */
-    private void report(UnaryOperator<BackupState> change, SystemTxn.Change... more) throws InterruptedException {
+    private void report(UnaryOperator<BackupState> change) throws InterruptedException {
         for (int attempt = 0; attempt < REPORT_ATTEMPTS_MAX && !closed; attempt++) {
             try {
                 Optional<SystemRecord> stored = records.get(BackupState.RECORD);
-                if (commit(stored, change.apply(BackupState.of(stored)), more)) {
+                if (commit(stored, change.apply(BackupState.of(stored)))) {
                     return;
                 }
             } catch (ExecutionException | TimeoutException | DatastoreException e) {
@@ -312,13 +320,12 @@ public final class BackupScheduler implements AutoCloseable {
         LOG.warn("gave up recording the backup result in the cluster");
     }
 
-    private boolean commit(Optional<SystemRecord> stored, BackupState state, SystemTxn.Change... more)
+    private boolean commit(Optional<SystemRecord> stored, BackupState state)
             throws ExecutionException, TimeoutException, InterruptedException {
         SystemTxn.Condition asKnown = new SystemTxn.Condition(
                 BackupState.RECORD, stored.map(SystemRecord::version).orElse(0L));
-        List<SystemTxn.Change> changes = new ArrayList<>(List.of(more));
-        changes.add(new SystemTxn.Change(BackupState.RECORD, state.encode()));
-        return records.commit(new SystemTxn(List.of(asKnown), changes)).get(CALL_SECONDS, TimeUnit.SECONDS);
+        SystemTxn.Change change = new SystemTxn.Change(BackupState.RECORD, state.encode());
+        return records.commit(new SystemTxn(List.of(asKnown), List.of(change))).get(CALL_SECONDS, TimeUnit.SECONDS);
     }
 
     private static String hex(long memberId) {

@@ -1,6 +1,8 @@
 package io.quorlite.node.internal.data.backup;
 
+import io.quorlite.backup.Backup;
 import io.quorlite.internal.backup.BackupFiles;
+import io.quorlite.internal.backup.BackupLineage;
 import io.quorlite.node.internal.data.backup.Retention.Stored;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -9,10 +11,8 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
@@ -75,40 +75,58 @@ public final class ScheduledFiles {
     }
 
     /**
-     * The outcome of {@link #prune}, as names.
+     * The cluster's intact scheduled backups, by their relation to its data. An archived backup is in no list, because
+     * its metadata cannot be read.
      *
-     * @param listed the cluster's scheduled backups before the deletion
-     * @param unproven the intact backups that are not known to be ancestors of the cluster's data
+     * @param diverged the names of the backups from another history of the cluster
+     * @param unknown the names of the backups whose relation is unknown
      */
-    record Pruned(Set<String> listed, List<String> deleted, List<String> unproven) {}
+    record Survey(List<Stored> ancestors, List<String> diverged, List<String> unknown) {
+        static final Survey EMPTY = new Survey(List.of(), List.of(), List.of());
+    }
+
+    /**
+     * Compares the backups with the cluster's data.
+     *
+     * @param lineage reads the cluster's lineage linearizably. It is called after the listing, so that it has the ID of
+     *     a backup that another node has just written
+     */
+    Survey survey(LineageSource lineage) throws IOException {
+        List<Stored> all = new ArrayList<>();
+        for (BackupCatalog.Entry entry : catalog.entries(name -> name.matches(prefix(clusterId) + TIME))) {
+            if (entry.backup() != null && entry.backup().clusterId() == clusterId) {
+                all.add(new Stored(entry.object().name(), entry.backup()));
+            }
+        }
+        BackupLineage cluster = lineage.read();
+        Predicate<Backup> isAncestor = BackupLineage.ancestorsOf(
+                List.of(cluster), all.stream().map(Stored::backup).toList());
+        Survey survey = new Survey(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+        for (Stored one : all) {
+            if (isAncestor.test(one.backup())) {
+                survey.ancestors.add(one);
+            } else {
+                (cluster.hasDivergedFrom(one.backup()) ? survey.diverged : survey.unknown).add(one.name());
+            }
+        }
+        return survey;
+    }
+
+    /** The source of the cluster's lineage. */
+    @FunctionalInterface
+    interface LineageSource {
+        BackupLineage read() throws IOException;
+    }
 
     /**
      * Deletes all ancestors of the cluster's data except the newest {@code keep}. Never deletes {@code verified}, the
-     * backup that was just verified, or a corrupt backup, which stays for the operator to examine. An archived backup
-     * is neither counted nor deleted, because its cluster and revision cannot be read.
-     *
-     * @param isAncestor tests whether the cluster's data is proven to descend from a backup
+     * backup that was just verified, or a corrupt backup, which stays for the operator to examine.
      */
-    Pruned prune(int keep, String verified, Predicate<Stored> isAncestor) throws IOException {
-        Set<String> listed = new HashSet<>();
-        List<Stored> ancestors = new ArrayList<>();
-        List<String> unproven = new ArrayList<>();
-        for (BackupCatalog.Entry entry : catalog.entries(name -> name.matches(prefix(clusterId) + TIME))) {
-            listed.add(entry.object().name());
-            if (entry.backup() != null && entry.backup().clusterId() == clusterId) {
-                Stored stored = new Stored(entry.object().name(), entry.backup());
-                if (isAncestor.test(stored)) {
-                    ancestors.add(stored);
-                } else if (!stored.name().equals(verified)) {
-                    unproven.add(stored.name());
-                }
-            }
-        }
-        List<String> deleted = Retention.surplus(ancestors, keep, verified).stream()
-                .map(Stored::name)
-                .toList();
-        catalog.target().delete(deleted);
-        return new Pruned(listed, deleted, unproven);
+    void prune(int keep, String verified, Survey survey) throws IOException {
+        catalog.target()
+                .delete(Retention.surplus(survey.ancestors, keep, verified).stream()
+                        .map(Stored::name)
+                        .toList());
     }
 
     private static String prefix(long clusterId) {

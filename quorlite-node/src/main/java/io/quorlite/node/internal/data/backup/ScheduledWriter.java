@@ -2,16 +2,18 @@ package io.quorlite.node.internal.data.backup;
 
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreException;
+import io.quorlite.internal.backup.BackupLineage;
 import io.quorlite.internal.storage.sqlite.Throttle;
 import io.quorlite.internal.support.Loggers;
 import io.quorlite.node.internal.data.backup.format.Packing;
 import io.quorlite.node.internal.support.error.ErrorTranslator;
+import io.quorlite.node.internal.support.records.DatastoreWaits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 
 /** Writes one scheduled backup to its directory or S3 prefix, and deletes the backups that it supersedes. */
@@ -84,21 +86,28 @@ final class ScheduledWriter {
         }
     }
 
+    /** Compares the stored backups with the cluster's data. */
+    ScheduledFiles.Survey survey() throws IOException {
+        return files.survey(() -> {
+            var unused = DatastoreWaits.awaitOrThrowIo(store.system().sync(), "reading the list of backups");
+            return BackupLineage.of(store.system());
+        });
+    }
+
     /**
-     * Deletes old backups, and returns the names of those that are kept because they are not among {@code own}. Only
-     * logs a failure, because the new backup has succeeded.
+     * Deletes old backups, and passes the survey of all backups to {@code surveyed}. Only logs a failure, because the
+     * new backup has succeeded.
      */
-    List<String> prune(int keep, Written newest, OwnBackups own) {
+    void prune(int keep, Written newest, Consumer<ScheduledFiles.Survey> surveyed) {
         try {
-            ScheduledFiles.Pruned pruned = files.prune(keep, newest.name(), own::contains);
-            own.forget(pruned.deleted(), pruned.listed());
-            return pruned.unproven();
+            ScheduledFiles.Survey survey = survey();
+            surveyed.accept(survey);
+            files.prune(keep, newest.name(), survey);
         } catch (IOException | RuntimeException e) {
             LOG.warn(
                     "cannot delete old backups in the directory of {}: {}",
                     catalog.target().location(newest.name()),
                     ErrorTranslator.describe(e));
-            return List.of();
         }
     }
 }

@@ -9,6 +9,7 @@ import io.quorlite.internal.backup.Passphrase;
 import io.quorlite.node.internal.data.backup.format.PackedBackup;
 import io.quorlite.node.internal.host.config.Configuration;
 import io.quorlite.node.internal.host.config.SettingKey;
+import io.quorlite.testing.Directories;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.Polling;
 import io.quorlite.testing.RealTime;
@@ -78,6 +79,32 @@ class BackupSchedulerTest {
                     return files.findAny().isEmpty();
                 }
             });
+        }
+    }
+
+    @Test
+    void rolledBackNodeWarnsAtItsStartOfTheBackupWithItsLostWrites() throws Exception {
+        Path backups = Files.createDirectory(folder.resolve("share"));
+        BackupSettings often = settings(Map.of(SettingKey.BACKUP_DIRECTORY, backups.toString()));
+        BackupSettings rarely =
+                settings(Map.of(SettingKey.BACKUP_DIRECTORY, backups.toString(), SettingKey.BACKUP_EVERY, "12h"));
+        Datastore.open(DatastoreConfig.inDirectory(folder.resolve("data"))).close();
+        Directories.copy(folder.resolve("data"), folder.resolve("image"));
+        String lost;
+        try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(folder.resolve("data")));
+                BackupScheduler scheduler =
+                        BackupScheduler.start(store, "n1", folder.resolve("data/staging"), () -> often, () -> CA)) {
+            lost = String.valueOf(
+                    await(store, status -> status.lastSuccess() != null).file());
+            assertThat(scheduler.divergedBackups()).isNull();
+        }
+
+        try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(folder.resolve("image")));
+                BackupScheduler scheduler =
+                        BackupScheduler.start(store, "n1", folder.resolve("image/staging"), () -> rarely, () -> CA)) {
+            Polling.await("a warning", () -> scheduler.divergedBackups() != null);
+            assertThat(scheduler.divergedBackups())
+                    .contains("may have writes that this cluster lacks", lost.substring(lost.indexOf("scheduled-")));
         }
     }
 

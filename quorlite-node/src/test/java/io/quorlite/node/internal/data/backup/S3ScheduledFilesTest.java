@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.internal.backup.BackupLineage;
 import io.quorlite.node.internal.data.backup.format.Packing;
 import io.quorlite.node.internal.data.backup.format.TestPacking;
 import io.quorlite.node.internal.data.backup.targets.FaultyS3Server;
@@ -41,6 +42,7 @@ class S3ScheduledFilesTest {
     static Path temp;
 
     private static long clusterId;
+    private static BackupLineage lineage;
 
     private final FaultyS3Server server = new FaultyS3Server(temp);
     private final BackupCatalog catalog = new BackupCatalog(server.open(), null);
@@ -54,7 +56,7 @@ class S3ScheduledFilesTest {
         try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(temp.resolve("data")))) {
             store.checkLinearizable().get(30, TimeUnit.SECONDS);
             clusterId = store.status().clusterId();
-            store.backup(temp.resolve("plain"));
+            lineage = BackupLineage.of(store.backup(temp.resolve("plain")));
         }
         TestPacking.write(temp.resolve("plain"), temp.resolve("packed"), new Packing(true, null, null));
     }
@@ -88,7 +90,7 @@ class S3ScheduledFilesTest {
         upload();
         String newest = upload();
 
-        files.prune(1, newest, stored -> true);
+        files.prune(1, newest, files.survey(() -> lineage));
 
         assertThat(server.keys("")).containsExactly(newest);
         assertThat(download(newest)).isEqualTo(Files.readAllBytes(temp.resolve("packed")));
@@ -102,9 +104,9 @@ class S3ScheduledFilesTest {
         String older = upload();
         String newest = upload();
 
-        files.prune(2, newest, stored -> true);
+        files.prune(2, newest, files.survey(() -> lineage));
         assertThat(server.keys("")).containsExactly(archived, older, newest);
-        files.prune(1, newest, stored -> true);
+        files.prune(1, newest, files.survey(() -> lineage));
         assertThat(server.keys("")).containsExactly(archived, newest);
 
         List<BackupCatalog.Entry> entries = catalog.entries(name -> true);

@@ -7,10 +7,10 @@ import io.quorlite.backup.Backup;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.internal.backup.BackupFiles;
+import io.quorlite.internal.backup.BackupLineage;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.Op;
 import io.quorlite.node.internal.data.backup.Retention.Stored;
-import io.quorlite.node.internal.support.records.DatastoreWaits;
 import io.quorlite.testing.Full;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -75,14 +75,16 @@ class ScheduledFilesTest {
             Path second = backups.resolve(files.next(NOW.plusSeconds(3), ".db"));
             store.backup(second);
 
-            files.prune(1, String.valueOf(second.getFileName()), stored -> true);
+            files.prune(1, String.valueOf(second.getFileName()), files.survey(() -> BackupLineage.of(store.system())));
 
             assertThat(cutShort).doesNotExist();
             assertThat(list(backups)).containsExactlyInAnyOrder(byHand, anothers, damaged, second);
         }
     }
 
-    /** Takes the scheduled backup number {@code second} with the member in {@code data}, and returns the kept rest. */
+    /**
+     * Takes the scheduled backup number {@code second} with the member in {@code data}, and returns the diverged ones.
+     */
     private List<String> backUp(String data, int second, int writes) throws Exception {
         Path backups = Files.createDirectories(folder.resolve("backups"));
         try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(folder.resolve(data)))) {
@@ -91,14 +93,12 @@ class ScheduledFilesTest {
                 store.put(Op.Put.of(Bytes.utf8(data), Bytes.utf8("value"))).get(30, TimeUnit.SECONDS);
             }
             ScheduledFiles files = files(backups, store.status().clusterId());
-            OwnBackups own = new OwnBackups(store.system(), "1", backups.toString());
             String name = files.next(NOW.plusSeconds(second), ".db");
-            long revision = store.backup(backups.resolve(name)).revision();
-            DatastoreWaits.commitAll(store.system(), List.of(own.add(name, revision)), "recording the backup");
-            ScheduledFiles.Pruned pruned = files.prune(1, name, own::contains);
-            own.forget(pruned.deleted(), pruned.listed());
-            assertThat(store.system().list("backup/file/")).hasSize(1);
-            return pruned.unproven();
+            store.backup(backups.resolve(name));
+            ScheduledFiles.Survey survey = files.survey(() -> BackupLineage.of(store.system()));
+            files.prune(1, name, survey);
+            assertThat(survey.unknown()).isEmpty();
+            return survey.diverged();
         }
     }
 

@@ -113,7 +113,7 @@ public final class PackedBackup {
     }
 
     /**
-     * Reads the header of a compressed or encrypted backup, which needs no passphrase. The header takes less than 1 KiB
+     * Reads the header of a compressed or encrypted backup, which needs no passphrase. The header takes less than 3 KiB
      * plus the names of the SQL databases. Does not close {@code in}.
      *
      * @param objectBytes the size of the whole file or object

@@ -136,7 +136,8 @@ class PackedBackupTest {
                 real.version(),
                 real.created(),
                 real.databases(),
-                real.leftOut());
+                real.leftOut(),
+                real.lineage());
         byte[] stored = Files.readAllBytes(file);
         byte[] forged = PackedHeader.of(later, Files.size(plain), true, 0)
                 .withFileBytes(stored.length)
