@@ -27,8 +27,9 @@ public record Impairment(Kind kind, long peerId, Duration age, String descriptio
         /** This member has no connection with the peer in either direction. The peer may be down. */
         PEER_UNREACHABLE,
         /**
-         * This member rejects the peer, because the two have recorded different IDs for some member's Raft directory,
-         * for example after that member lost its volume.
+         * The handshake with the peer is rejected. Either the two have recorded different IDs for some member's Raft
+         * directory, as after the loss of a volume, or one of them runs at an address that the cluster has not
+         * confirmed.
          */
         HISTORY_CONFLICT,
         /** A Raft thread has been blocked for a minute, although the disk responds. The member needs a restart. */

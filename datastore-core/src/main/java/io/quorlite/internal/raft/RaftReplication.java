@@ -24,6 +24,7 @@ import io.quorlite.replication.Impairment;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.MemberChange;
 import io.quorlite.replication.MemberProgress;
+import io.quorlite.replication.PeerAddress;
 import io.quorlite.replication.ProposalListener;
 import io.quorlite.replication.Replica;
 import io.quorlite.replication.Replication;
@@ -178,7 +179,10 @@ public final class RaftReplication implements Replication {
                     config.directory().resolve("members"), book, announced(config), config.initialMembers());
             RaftMember.Network network = null;
             if (config.networked()) {
-                PeerRuns runs = new PeerRuns(config.directory(), config.self(), runId, registry, failures);
+                PeerAddress advertised = config.port() == null
+                        ? config.self().peerAddress()
+                        : config.port().advertised();
+                PeerRuns runs = new PeerRuns(config.directory(), config.self(), advertised, runId, registry, failures);
                 Incarnations incarnations = Incarnations.open(
                         config.directory().resolve("incarnations"),
                         config.self().id(),

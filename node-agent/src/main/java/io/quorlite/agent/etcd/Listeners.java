@@ -18,6 +18,7 @@ import io.quorlite.agent.etcd.tls.FileTls;
 import io.quorlite.node.internal.cluster.pki.IpLiteral;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.replication.PeerAddress;
 import io.quorlite.server.internal.grpc.ClientListener;
 import io.quorlite.server.internal.grpc.ClientListener.Protocol;
 import io.quorlite.server.internal.grpc.ConnectionSecurity;
@@ -71,7 +72,10 @@ record Listeners(List<ClientListener> clients, EtcdPeerPort peers, List<EtcdPeer
         List<EtcdPeerPort> probes = flags.urls(LISTEN_METRICS_URLS).stream()
                 .filter(url -> !url.isUnix())
                 .map(url -> new EtcdPeerPort(
-                        List.of((InetSocketAddress) url.socketAddress()), url.usesTls() ? clientTls : null, false))
+                        List.of((InetSocketAddress) url.socketAddress()),
+                        null,
+                        url.usesTls() ? clientTls : null,
+                        false))
                 .toList();
         return new Listeners(
                 clients,
@@ -163,7 +167,10 @@ record Listeners(List<ClientListener> clients, EtcdPeerPort peers, List<EtcdPeer
         if (tls == null) {
             addresses.forEach(address -> warnOfPlaintext(address, "peers", false));
         }
-        return new EtcdPeerPort(addresses, tls, !flags.isOn(PEER_SKIP_CLIENT_SAN_VERIFICATION));
+        PeerAddress own = flags.isSet(INITIAL_ADVERTISE_PEER_URLS)
+                ? flags.urls(INITIAL_ADVERTISE_PEER_URLS).get(0).address()
+                : null;
+        return new EtcdPeerPort(addresses, own, tls, !flags.isOn(PEER_SKIP_CLIENT_SAN_VERIFICATION));
     }
 
     private static SocketAddress bindable(FlagValues flags, EtcdFlag flag, EtcdUrl url) {

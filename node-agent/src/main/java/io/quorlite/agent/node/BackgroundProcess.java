@@ -9,6 +9,7 @@ import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.runtime.DirectoryHolder;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.replication.Impairment;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -178,7 +179,11 @@ public final class BackgroundProcess {
                 if (status.ready() || !serving) {
                     return status;
                 }
-                last = status.leaderId() == null ? "it has no leader" : "it is not serving clients yet";
+                last = status.impairmentsOrNone().stream()
+                        .filter(impaired -> impaired.is(Impairment.Kind.HISTORY_CONFLICT))
+                        .map(impaired -> "it " + impaired.message())
+                        .findFirst()
+                        .orElse(status.leaderId() == null ? "it has no leader" : "it is not serving clients yet");
             } catch (AgentException e) {
                 Optional<AgentException> found = failure.found();
                 if (found.isPresent()) {

@@ -11,7 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The peer addresses that an operator has changed while this member was stopped, and that the Raft log does not have
@@ -69,10 +68,8 @@ final class AddressMoves {
         moves.put(member.id(), new Move(member.peerAddress(), address));
     }
 
-    /** Returns the address that an operator has set for the member, or null if there is none. */
-    @Nullable PeerAddress newAddress(long memberId) {
-        Move move = moves.get(memberId);
-        return move == null ? null : move.to();
+    boolean contains(long memberId) {
+        return moves.containsKey(memberId);
     }
 
     void clear() {

@@ -156,9 +156,10 @@ public final class Incarnations implements Admission {
         return conflict;
     }
 
-    /** Returns why this member last rejected the peer, or null if it has accepted the peer since. */
+    /** Returns why the last handshake with the peer was rejected, or null if one has succeeded since. */
     public @Nullable String conflictWith(long memberId) {
-        return conflicts.get(memberId);
+        String conflict = conflicts.get(memberId);
+        return conflict != null ? conflict : runs.addressConflictWith(memberId);
     }
 
     /**

@@ -296,9 +296,12 @@ public final class MemberRegistry {
         moves.save();
     }
 
-    /** Returns the member's address from {@link #move} until the Raft log is known to have it, and otherwise null. */
-    synchronized @Nullable PeerAddress pendingAddress(long id) {
-        return moves.newAddress(id);
+    /**
+     * Returns whether the member has this address in the cluster's state, and not only by an operator's local change.
+     */
+    synchronized boolean isLogged(long id, PeerAddress address) {
+        Member member = find(id);
+        return member != null && member.peerAddress().equals(address) && !moves.contains(id);
     }
 
     synchronized boolean hasMoves() {

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
@@ -38,11 +39,14 @@ public final class PeerRuns {
     private static final long RUN = 0x514C_5255_4E00_0001L;
     private static final long COMMITTED_INDEX = RUN + 1;
     private static final long COMMITTED_TERM = RUN + 2;
-    /** The hash of the sender's new address, while the log lacks that address. */
-    private static final long NEW_ADDRESS = RUN + 3;
+    /** The hash of the address that the sender advertises. */
+    private static final long ADDRESS = RUN + 3;
+
+    /** Present if the sender has that address from its log, and not only from its settings. */
+    private static final long ADDRESS_IS_LOGGED = RUN + 4;
     /** XORed with a member ID: the run of that member that the sender has found to be a duplicate. */
     private static final long DUPLICATE = 0x514C_4455_5000_0000L;
-    /** XORed with a member ID: the run of that member whose new address the sender does not know. */
+    /** XORed with a member ID: the run of that member whose address the sender does not know. */
     private static final long UNCONFIRMED = 0x514C_4144_5200_0000L;
 
     /** An admitted run, and the last entry that it knew to be committed during the handshake. */
@@ -50,6 +54,7 @@ public final class PeerRuns {
 
     private final Path directory;
     private final Member self;
+    private final @Nullable PeerAddress advertised;
     private final long runId;
     private final MemberRegistry registry;
     private final FatalFailures failures;
@@ -57,13 +62,26 @@ public final class PeerRuns {
     private final Map<Long, Run> admitted = new ConcurrentHashMap<>();
     private final Map<Long, Long> duplicates = new ConcurrentHashMap<>();
     private final Map<Long, Long> unconfirmed = new ConcurrentHashMap<>();
+    private final Set<Long> rejectedBy = ConcurrentHashMap.newKeySet();
     private volatile Supplier<LogId> committed = LogId::new;
     private volatile OptionalLong firstAdmissionNanos = OptionalLong.empty();
 
-    /** @param directory the member's Raft directory */
-    public PeerRuns(Path directory, Member self, long runId, MemberRegistry registry, FatalFailures failures) {
+    /**
+     * Creates the table of runs.
+     *
+     * @param directory the member's Raft directory
+     * @param advertised the address in this run's settings, or null if they name none
+     */
+    public PeerRuns(
+            Path directory,
+            Member self,
+            @Nullable PeerAddress advertised,
+            long runId,
+            MemberRegistry registry,
+            FatalFailures failures) {
         this.directory = directory;
         this.self = self;
+        this.advertised = advertised;
         this.runId = runId;
         this.registry = registry;
         this.failures = failures;
@@ -109,9 +127,11 @@ public final class PeerRuns {
         LogId last = committed.get();
         Map<Long, Long> facts =
                 new TreeMap<>(Map.of(RUN, runId, COMMITTED_INDEX, last.getIndex(), COMMITTED_TERM, last.getTerm()));
-        PeerAddress moved = registry.pendingAddress(self.id());
-        if (moved != null) {
-            facts.put(NEW_ADDRESS, hash(moved));
+        if (advertised != null) {
+            facts.put(ADDRESS, hash(advertised));
+            if (registry.isLogged(self.id(), advertised)) {
+                facts.put(ADDRESS_IS_LOGGED, 1L);
+            }
         }
         duplicates.forEach((memberId, run) -> facts.put(DUPLICATE ^ memberId, run));
         unconfirmed.forEach((memberId, run) -> facts.put(UNCONFIRMED ^ memberId, run));
@@ -140,7 +160,8 @@ public final class PeerRuns {
         }
         LogId last = new LogId(facts.getOrDefault(COMMITTED_INDEX, 0L), facts.getOrDefault(COMMITTED_TERM, 0L));
         Run former = admitted.put(memberId, new Run(run, last));
-        unconfirmed.remove(memberId, run);
+        unconfirmed.remove(memberId);
+        rejectedBy.remove(memberId);
         if (former != null && former.id != run && transport.hasConnection(memberId)) {
             transport.disconnect(memberId, "another process now runs as " + member.name());
         }
@@ -162,13 +183,18 @@ public final class PeerRuns {
             failures.fatal(conflict);
             return conflict.getMessage();
         }
-        return Objects.equals(facts.get(UNCONFIRMED ^ self.id()), runId) ? unconfirmedAddress(self) : null;
+        if (Objects.equals(facts.get(UNCONFIRMED ^ self.id()), runId)) {
+            rejectedBy.add(peer.id());
+            return unconfirmedAddress(self);
+        }
+        return null;
     }
 
     private static String unconfirmedAddress(Member member) {
-        return "the cluster has not confirmed the new address of " + member.name() + ". If " + member.name()
-                + " is a copy, stop it. If it has moved, give the other members its address with 'etcdctl member update',"
-                + " MemberOrders.move or 'recover set-addresses'";
+        return "a process runs as " + member.name()
+                + " at an address that the cluster has not confirmed. If it is a copy,"
+                + " stop it. If " + member.name() + " has moved, run on another node: etcdctl member update "
+                + Long.toHexString(member.id()) + " --peer-urls=URL. Without a quorum, use 'recover set-addresses'";
     }
 
     /** Returns why a run that has dialed this member must not connect, or null. */
@@ -184,12 +210,33 @@ public final class PeerRuns {
             probe(transport, member, current.id, run);
             return "an earlier process of " + member.name() + " is still connected";
         }
-        Long address = facts.get(NEW_ADDRESS);
-        if (address != null && address != hash(member.peerAddress())) {
+        if (!hasConfirmedAddress(member, facts)) {
             unconfirmed.put(member.id(), run);
             return unconfirmedAddress(member);
         }
         return null;
+    }
+
+    /**
+     * Returns whether a caller advertises the address that the cluster has for it. A caller that has applied more of
+     * the log knows that address better than this member, which may need that caller to catch up.
+     */
+    private boolean hasConfirmedAddress(Member member, Map<Long, Long> facts) {
+        Long address = facts.get(ADDRESS);
+        return address == null
+                || address == hash(member.peerAddress())
+                || (facts.containsKey(ADDRESS_IS_LOGGED)
+                        && facts.getOrDefault(COMMITTED_INDEX, 0L)
+                                > committed.get().getIndex());
+    }
+
+    /** Returns why an address keeps this member and the peer from connecting, or null if it does not. */
+    @Nullable String addressConflictWith(long memberId) {
+        Member peer = registry.find(memberId);
+        if (peer != null && unconfirmed.containsKey(memberId)) {
+            return unconfirmedAddress(peer);
+        }
+        return rejectedBy.contains(memberId) ? unconfirmedAddress(self) : null;
     }
 
     /**

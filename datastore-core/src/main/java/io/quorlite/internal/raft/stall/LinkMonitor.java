@@ -68,7 +68,7 @@ public final class LinkMonitor {
             case PORT_BLOCKED ->
                 "cannot connect to " + where + ", although " + peer.name()
                         + " connects in the other direction. Check the firewall and that address";
-            case HISTORY_CONFLICT -> "rejects " + where + ": " + incarnations.conflictWith(peer.id());
+            case HISTORY_CONFLICT -> "cannot work with " + where + ": " + incarnations.conflictWith(peer.id());
             default -> "has no connection with " + where + " in either direction";
         };
     }

@@ -5,6 +5,7 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelPipeline;
 import io.quorlite.replication.PeerAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A peer port that the member's host configures, instead of the single address and the mutual TLS of a
@@ -14,6 +15,9 @@ import java.util.List;
 public interface PeerPort {
     /** Returns the addresses to listen on, at least one. Port 0 selects a free port. */
     List<InetSocketAddress> addresses();
+
+    /** Returns the address that the member's settings advertise, or null if they name none. It may be outdated. */
+    @Nullable PeerAddress advertised();
 
     /** Returns whether the connections use TLS. */
     boolean usesTls();

@@ -27,6 +27,7 @@ import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
 import io.quorlite.tls.TestCa;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -299,6 +300,62 @@ class GrowthTest {
                 .filter(each -> each.memberId() == memberId)
                 .findFirst()
                 .orElseThrow();
+    }
+
+    @Test
+    void leftoverDirectoryOfAMovedMemberDoesNotUndoTheMove() throws Exception {
+        try (GrowingCluster cluster = new GrowingCluster(temp, settings -> {})) {
+            cluster.start("n1");
+            cluster.addVoter("n2", 2);
+            cluster.addVoter("n3", 3);
+            cluster.stop("n2");
+            PeerAddress moved = cluster.address("elsewhere");
+            GrowingCluster.retried(() -> get(cluster.member("n1").memberOrders().move(2, moved)));
+            for (String name : List.of("n1", "n3")) {
+                GrowingCluster.retried(() -> get(cluster.member(name).checkLinearizable()));
+            }
+
+            Datastore leftover = cluster.open(
+                    "n2",
+                    cluster.config("n2")
+                            .peerAdvertise(cluster.address("n2"))
+                            .requestTimeout(Duration.ofSeconds(2))
+                            .build());
+
+            assertThatThrownBy(() -> put(leftover, "by the leftover", "1"))
+                    .hasCauseInstanceOf(DatastoreException.class);
+            assertThat(cluster.member("n3").members())
+                    .extracting(Member::peerAddress)
+                    .contains(moved);
+            for (Datastore side : List.of(leftover, cluster.member("n3"))) {
+                await("the reason", () -> side.impairments().toString().contains("member update 2"));
+            }
+        }
+    }
+
+    @Test
+    void memberThatMissedAMoveFormsAQuorumWithTheMovedMember() throws Exception {
+        try (GrowingCluster cluster = new GrowingCluster(temp, settings -> {})) {
+            cluster.start("n1");
+            cluster.addVoter("n2", 2);
+            cluster.addVoter("n3", 3);
+            cluster.stop("n3");
+            PeerAddress moved = cluster.address("elsewhere");
+            GrowingCluster.retried(() -> get(cluster.member("n1").memberOrders().move(2, moved)));
+            cluster.stop("n2");
+            Datastore second =
+                    cluster.open("n2", cluster.config("n2").peerAdvertise(moved).build());
+            GrowingCluster.retried(() -> put(second, "a", "1"));
+            await(
+                    "the published address",
+                    () -> Files.notExists(cluster.directory("n2").resolve("raft/moves")));
+            cluster.stop("n1");
+
+            Datastore third = cluster.start("n3");
+
+            GrowingCluster.retried(() -> put(third, "b", "2"));
+            assertThat(third.members()).extracting(Member::peerAddress).contains(moved);
+        }
     }
 
     @Test

@@ -27,6 +27,7 @@ public final class EtcdPeerPort implements PeerPort {
     private static final int HTTP_CONNECTIONS_MAX = 64;
 
     private final List<InetSocketAddress> addresses;
+    private final @Nullable PeerAddress advertised;
     private final @Nullable FileTls tls;
     private final boolean checksClientAddress;
     private final PeerRoutes routes = new PeerRoutes();
@@ -43,11 +44,21 @@ public final class EtcdPeerPort implements PeerPort {
      * @param tls null for plaintext
      * @param checksClientAddress whether a peer must connect from an address that its certificate names
      */
-    public EtcdPeerPort(List<InetSocketAddress> addresses, @Nullable FileTls tls, boolean checksClientAddress) {
+    public EtcdPeerPort(
+            List<InetSocketAddress> addresses,
+            @Nullable PeerAddress advertised,
+            @Nullable FileTls tls,
+            boolean checksClientAddress) {
         this.addresses = List.copyOf(addresses);
+        this.advertised = advertised;
         this.tls = tls;
         this.dialing = peer -> tls;
         this.checksClientAddress = checksClientAddress;
+    }
+
+    @Override
+    public @Nullable PeerAddress advertised() {
+        return advertised;
     }
 
     public PeerRoutes routes() {

@@ -89,7 +89,7 @@ class TakeoverTest {
 
     private EtcdPeerPort takeOver(int id, Duration absence) throws IOException {
         EtcdPeerPort port =
-                new EtcdPeerPort(List.of(new InetSocketAddress("127.0.0.1", ports.get(id - 1))), null, false);
+                new EtcdPeerPort(List.of(new InetSocketAddress("127.0.0.1", ports.get(id - 1))), null, null, false);
         Takeover.run(
                 etcd(id),
                 new HttpPeers(port.client(), port.routes(), () -> PeerServer.start(port)),

@@ -50,6 +50,16 @@ class EtcdMembershipTest {
             first.awaitReady();
             second.etcdctl("put key value");
 
+            // A member at an address that the cluster has not confirmed may be a copy.
+            String confirmedUrl = second.peerUrl;
+            second.stop();
+            second.peerUrl = "http://127.0.0.1:" + FreePorts.drawOne();
+            second.start(initialCluster(first, second));
+            first.awaitOutput("at an address that the cluster has not confirmed");
+            second.stop();
+            second.peerUrl = confirmedUrl;
+            second.start(initialCluster(first, second)).awaitReady();
+
             // The member restarts with its old advertise flag, which must not undo the update.
             String oldUrl = second.peerUrl;
             String id = id(first, second);

@@ -520,7 +520,7 @@ final class ClusterSummary {
                 && PartialFailures.stall(local)
                         != null; // a stall on this node may hide an existing leader from this node
         if (!quorum.holds() || (local.leaderId() == null && !onlyHere)) {
-            return restart.noLeader(members, quorum) + (partialFailure == null ? "" : " " + partialFailure + ".");
+            return restart.noLeader(members, quorum, partialFailure);
         }
         if (partialFailure != null) {
             return partialFailure;

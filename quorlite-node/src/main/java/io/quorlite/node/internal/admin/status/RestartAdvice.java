@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** The advice for nodes that are down. Starting them comes first, because only that step loses nothing. Does no I/O. */
 final class RestartAdvice {
@@ -43,8 +44,12 @@ final class RestartAdvice {
                 + Suggestion.quoted(down.get(0));
     }
 
-    /** Returns the message for a cluster without a leader. */
-    String noLeader(List<MemberStatus> members, Quorum quorum) {
+    /**
+     * Returns the message for a cluster without a leader.
+     *
+     * @param cause a partial failure that may prevent an election, or null
+     */
+    String noLeader(List<MemberStatus> members, Quorum quorum, @Nullable String cause) {
         List<MemberStatus> voters =
                 members.stream().filter(member -> !member.learner()).toList();
         String reachable = voters.stream()
@@ -61,7 +66,9 @@ final class RestartAdvice {
                 .toList();
         return ClusterStatus.NO_LEADER + ": " + quorum.healthy() + " of " + quorum.voters() + " voters reachable"
                 + (reachable.isEmpty() ? "" : " (" + reachable + ")") + "."
-                + (unreachable.isEmpty() ? " An election is in progress." : " Not reachable: " + unreachable + ".")
+                + (!unreachable.isEmpty()
+                        ? " Not reachable: " + unreachable + "."
+                        : cause == null ? " An election is in progress." : "")
                 + forgottenWrites(voters, quorum)
                 + (quorum.holds()
                         ? ""
@@ -69,7 +76,8 @@ final class RestartAdvice {
                                 + (quorum.healthy() == 1
                                         ? " If their addresses have changed, see: node-agent help recover set-addresses."
                                         : "")
-                                + " Only if they are permanently lost, see: node-agent help recover");
+                                + " Only if they are permanently lost, see: node-agent help recover")
+                + (cause == null ? "" : " " + cause + ".");
     }
 
     /**
@@ -87,8 +95,9 @@ final class RestartAdvice {
                     .count();
             if (lacking >= quorum.needed()) {
                 return " " + ahead.name() + " has committed writes that a quorum has lost, probably in a rollback of"
-                        + " disks, so the others wait for " + ahead.name() + " to lead. Repair " + ahead.name()
-                        + " while the others are stopped. Without " + ahead.name() + ", they lose those writes.";
+                        + " disks, so the others wait for " + ahead.name() + " to lead. If it cannot, stop the others"
+                        + " first, because they would continue without those writes. Then run: "
+                        + Suggestion.on(ahead.name(), "recover");
             }
         }
         return "";
