@@ -40,7 +40,10 @@ final class BackupPruneCommand extends AgentCommand {
             description = "Also prune manual backups. --keep applies to each cluster's backups separately.")
     boolean all;
 
-    @Option(names = "--force", description = "Also delete old backups that may have writes which the kept ones lack.")
+    @Option(
+            names = "--force",
+            description =
+                    "Also delete old backups that do not record their ancestry, such as those of an older release.")
     boolean force;
 
     @Option(names = "--dry-run", description = "List the backups that would be deleted, and delete nothing.")

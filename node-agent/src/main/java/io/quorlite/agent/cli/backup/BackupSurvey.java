@@ -20,17 +20,24 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /** The backups that {@code recover} finds. An unreadable location is a problem to report, not a failure. */
 final class BackupSurvey {
     private final AgentCommand command;
+    private final Predicate<Backup> hasDiverged;
     private final List<Source> sources = new ArrayList<>();
     private final List<String> problems = new ArrayList<>();
     private boolean hasPassphrase;
 
-    /** Lists the locations of {@code backup list}, and the locations {@code named}. */
-    BackupSurvey(AgentCommand command, List<String> named, S3Options s3) {
+    /**
+     * Lists the locations of {@code backup list}, and the locations {@code named}.
+     *
+     * @param hasDiverged tests whether a file has a state that the local node does not descend from
+     */
+    BackupSurvey(AgentCommand command, List<String> named, S3Options s3, Predicate<Backup> hasDiverged) {
         this.command = command;
+        this.hasDiverged = hasDiverged;
         Set<String> locations = new LinkedHashSet<>();
         named.forEach(location -> locations.add(S3Options.resolve(location)));
         try {
@@ -47,10 +54,12 @@ final class BackupSurvey {
                 problems.add("Cannot list " + location + ", which may have newer data: " + ErrorTranslator.describe(e));
             }
         }
-        sources.sort(Comparator.comparing(Source::time).reversed());
+        sources.sort(Comparator.comparing(Source::diverged)
+                .thenComparing(Source::time)
+                .reversed());
     }
 
-    /** Returns the restorable backups, with the latest time first. */
+    /** Returns the restorable backups, with the diverged ones first, and otherwise the latest time first. */
     List<Source> sources() {
         return List.copyOf(sources);
     }
@@ -78,6 +87,7 @@ final class BackupSurvey {
                     end.clusterId(),
                     end.lastRevision(),
                     end.latest(),
+                    false,
                     options(end.target(), end.encrypted())));
         }
     }
@@ -96,6 +106,7 @@ final class BackupSurvey {
                 LeafIdentity.hex(backup.clusterId()),
                 backup.revision(),
                 backup.created(),
+                hasDiverged.test(backup),
                 options(entry.location(), entry.encrypted())));
     }
 

@@ -106,8 +106,9 @@ final class ClusterRestore {
         progress.say("Would replace the " + KeyPreview.keys(plan.currentKeys())
                 + " of the running cluster, at revision "
                 + plan.currentRevision() + ", with " + (countable ? "the " + keys : "those") + " in the backup ("
-                + Sizes.format(backup.bytes()) + "), on all nodes. Writes after revision " + backup.revision()
-                + " would be lost. Revisions would continue at about " + plan.revision()
+                + Sizes.format(backup.bytes())
+                + "), on all nodes. All writes that the backup lacks would be lost. Revisions would continue at about "
+                + plan.revision()
                 + ", and older revisions would count as compacted.");
         preview.print(progress);
         changes.forEach(progress::say);

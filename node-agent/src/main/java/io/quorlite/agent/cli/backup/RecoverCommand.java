@@ -68,8 +68,14 @@ public final class RecoverCommand extends AgentCommand {
         RecoverySurvey.Replica local = MemberProbes.local(folder);
         List<RecoverySurvey.Replica> peers =
                 MemberProbes.peers(folder, local, compared.read(), AdminClients.asNode(folder));
-        BackupSurvey backups = new BackupSurvey(this, backupLocations, s3);
-        RecoverySurvey survey = new RecoverySurvey(local, peers, backups.sources(), NodeLauncher.otherStart(folder));
+        BackupSurvey backups =
+                new BackupSurvey(this, backupLocations, s3, MemberProbes.divergedBackups(folder, local, peers));
+        RecoverySurvey survey = new RecoverySurvey(
+                local,
+                peers,
+                backups.sources(),
+                MemberProbes.historyWarnings(folder, local),
+                NodeLauncher.otherStart(folder));
         SurveyReport.of(this, survey, backups.problems(), RecoveryPlanner.plan(survey, compared.words()))
                 .print(new ProgressLines(this));
         return ExitCode.OK;

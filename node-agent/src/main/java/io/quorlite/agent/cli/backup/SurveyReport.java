@@ -49,7 +49,9 @@ record SurveyReport(
                         one.location(),
                         one.timeline() != 0
                                 ? "timeline " + one.timeline()
-                                : one.continuous() ? "continuous backup" : "backup file",
+                                : one.continuous()
+                                        ? "continuous backup"
+                                        : one.diverged() ? "diverged backup file" : "backup file",
                         one.clusterId(),
                         "revision " + one.revision() + ", " + RecoveryTime.format(one.time()))));
         List<Alternative> steps = plan.steps().stream()
@@ -57,7 +59,14 @@ record SurveyReport(
                         step.text(),
                         step.commands().stream().map(one -> line(command, one)).toList()))
                 .toList();
-        return new SurveyReport(copies, problems, plan.mostComplete(), plan.finding(), steps);
+        long omitted =
+                survey.backups().stream().filter(one -> !one.continuous()).count() - FILES_MAX;
+        List<String> remarks = new ArrayList<>(problems);
+        if (omitted > 0) {
+            remarks.add(omitted + " more backup " + (omitted == 1 ? "file is" : "files are")
+                    + " not shown; 'backup list' shows all.");
+        }
+        return new SurveyReport(copies, remarks, plan.mostComplete(), plan.finding(), steps);
     }
 
     private static String line(AgentCommand command, Command suggested) {

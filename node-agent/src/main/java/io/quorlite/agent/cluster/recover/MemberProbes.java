@@ -2,8 +2,14 @@ package io.quorlite.agent.cluster.recover;
 
 import io.quorlite.agent.cluster.recover.RecoverySurvey.Replica;
 import io.quorlite.agent.cluster.recover.RecoverySurvey.State;
+import io.quorlite.backup.Backup;
+import io.quorlite.internal.auth.AccessState;
+import io.quorlite.internal.backup.BackupLineage;
+import io.quorlite.internal.backup.StoredAccess;
 import io.quorlite.internal.storage.directory.DirectoryInUseException;
 import io.quorlite.internal.storage.directory.IdentityFile;
+import io.quorlite.internal.storage.sqlite.StorageException;
+import io.quorlite.node.internal.admin.api.ClusterStatus.Warning;
 import io.quorlite.node.internal.admin.api.NodeRecord;
 import io.quorlite.node.internal.admin.api.NodeStatus;
 import io.quorlite.node.internal.admin.client.AdminClient;
@@ -24,6 +30,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the condition of the local node and of its peers for a {@link RecoverySurvey}. Changes nothing. */
@@ -41,6 +48,37 @@ public final class MemberProbes {
                     ? withoutLog(folder, State.RUNNING, e.getMessage())
                     : stopped(folder);
         }
+    }
+
+    /**
+     * Returns the test whether a backup file is proven to be from another history than the local node's. The test
+     * accepts nothing unless that node is stopped and the only member, because a member with peers may merely lag.
+     */
+    public static Predicate<Backup> divergedBackups(DataFolder folder, Replica local, List<Replica> peers) {
+        if (local.state() != State.STOPPED || !peers.isEmpty()) {
+            return backup -> false;
+        }
+        try {
+            AccessState stored = StoredAccess.ofStopped(folder.root());
+            BackupLineage lineage = BackupLineage.of(stored.records().stream()
+                    .filter(record -> record.name().equals(BackupLineage.RECORD))
+                    .findFirst());
+            return backup -> backup.clusterId() == stored.clusterId() && lineage.hasDivergedFrom(backup);
+        } catch (IOException | StorageException unreadable) {
+            return backup -> false; // the advice then calls the relation unknown
+        }
+    }
+
+    /** Returns a serving local node's warnings about backups with writes that its cluster may lack. */
+    public static List<String> historyWarnings(DataFolder folder, Replica local) {
+        if (local.state() != State.SERVING) {
+            return List.of();
+        }
+        return AdminClient.local(folder).clusterStatus(TIMEOUT.multipliedBy(3)).warnings().stream()
+                .filter(warning -> List.of(Warning.BACKUP_DIVERGED, Warning.CONTINUOUS_FORK)
+                        .contains(warning.code()))
+                .map(Warning::text)
+                .toList();
     }
 
     private static Replica stopped(DataFolder folder) throws IOException {

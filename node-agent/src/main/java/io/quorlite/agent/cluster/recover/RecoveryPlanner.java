@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The decision of {@code node-agent recover}: which copy has the most complete data, and which steps recover the
- * cluster with the least loss. {@link ReplicaComparison} compares the logs. A backup records no runs, so its relation
- * to any other copy is unknown. Pure.
+ * cluster with the least loss. {@link ReplicaComparison} compares the logs. A backup's relation to a log is unknown,
+ * unless its lineage proves that it has diverged. Pure.
  */
 public final class RecoveryPlanner {
     /**
@@ -72,6 +72,12 @@ public final class RecoveryPlanner {
         List<Replica> serving = in(State.SERVING);
         if (!serving.isEmpty()) {
             String name = serving.get(0).name();
+            if (!survey.warnings().isEmpty()) {
+                return unknown(
+                        "The cluster of " + name + " serves requests, but a backup may have writes that it lacks.",
+                        List.of(new Step(
+                                "The status names that backup, and the choices.", new Command(HERE, "status"))));
+            }
             return new Plan(
                     name,
                     "The cluster of " + name + " has a quorum and serves requests, so it needs no recovery.",
@@ -106,6 +112,20 @@ public final class RecoveryPlanner {
     }
 
     private Plan ofOnlyNode() {
+        Source diverged =
+                survey.backups().stream().filter(Source::diverged).findFirst().orElse(null);
+        if (diverged != null) {
+            return unknown(
+                    diverged.location() + " may have writes that " + local.name()
+                            + " lacks, because the node's disk was"
+                            + " rolled back or a copy of the node wrote that backup.",
+                    List.of(
+                            startLocal("A start serves the node's own data, and keeps that backup."),
+                            new Step(
+                                    "To continue with that backup instead, preview its restore, and then repeat the"
+                                            + " command without --dry-run.",
+                                    preview(diverged))));
+        }
         String besideBackups = survey.backups().isEmpty() ? "" : " Whether a backup has other changes is unknown.";
         return switch (local.state()) {
             case RUNNING -> unknown("The only member runs, so its log cannot be read.", List.of(status(HERE)));

@@ -9,13 +9,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param local the node in the data directory
  * @param peers the other members
- * @param backups the backups, with the latest time first
+ * @param backups the backups, with the diverged ones first, and otherwise the latest time first
+ * @param warnings the running local node's warnings about backups with writes that its cluster may lack
  * @param otherStart the advice to start the local node, or null if {@code node-agent start} starts that node
  */
 public record RecoverySurvey(
         Replica local,
         List<Replica> peers,
         List<Source> backups,
+        List<String> warnings,
         @Nullable String otherStart) {
 
     /** The condition of a member. */
@@ -69,6 +71,7 @@ public record RecoverySurvey(
      *
      * @param timeline the timeline that a restore must name, or 0 if the target has one latest state
      * @param clusterId 16 hexadecimal digits, or empty if unknown
+     * @param diverged whether the backup is proven to have a state that the stopped local node does not descend from
      * @param options the options with which a restore can read the backup, quoted for a shell
      */
     public record Source(
@@ -78,5 +81,6 @@ public record RecoverySurvey(
             String clusterId,
             long revision,
             Instant time,
+            boolean diverged,
             List<String> options) {}
 }

@@ -20,7 +20,10 @@ import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +32,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,9 +50,6 @@ public record BackupPruning(
         @Nullable Function<String, Passphrase> passphrases,
         DownloadedBackup.Listener downloads,
         Consumer<String> skipped) {
-    private static final String UNPROVEN = "no kept backup is known to descend from it, so it may have the only copy"
-            + " of some writes. To delete it anyway, add --force";
-
     /** @param counted the number of backups that were considered, including the {@code surplus} */
     public record Outcome(int counted, List<Entry> surplus) {}
 
@@ -56,7 +57,7 @@ public record BackupPruning(
      * Selects the surplus backups, and deletes them unless {@code dryRun} is set.
      *
      * @param all whether manual backups count too, and not only scheduled ones
-     * @param force whether to also delete old backups that are not proven to be ancestors of a kept one
+     * @param force whether to also delete old backups that have no lineage
      */
     public Outcome prune(boolean all, boolean force, boolean dryRun) throws IOException {
         List<Entry> surplus = new ArrayList<>();
@@ -103,28 +104,54 @@ public record BackupPruning(
     }
 
     /**
-     * Returns the backups of one cluster that can be deleted: the ancestors of its newest {@link #keep} intact backups.
+     * Returns the backups of one cluster that can be deleted. After a rollback or a copy of a disk, the cluster has
+     * several histories, and each keeps its newest {@link #keep} intact backups.
      */
     private List<Entry> surplus(List<Entry> newestFirst, boolean force) throws IOException {
-        List<BackupLineage> kept = new ArrayList<>();
-        List<Entry> rest = newestFirst;
-        while (kept.size() < keep && rest.size() > keep - kept.size()) {
-            if (isIntact(rest.get(0))) {
-                kept.add(BackupLineage.of(backupOf(rest.get(0))));
-            }
-            rest = rest.subList(1, rest.size());
-        }
-        Predicate<Backup> isAncestor = BackupLineage.ancestorsOf(
-                kept, newestFirst.stream().map(BackupPruning::backupOf).toList());
+        List<Backup> all = newestFirst.stream().map(BackupPruning::backupOf).toList();
         List<Entry> surplus = new ArrayList<>();
-        for (Entry entry : kept.size() < keep ? List.<Entry>of() : rest) {
-            if (force || isAncestor.test(backupOf(entry))) {
-                surplus.add(entry);
-            } else {
-                skip(entry, UNPROVEN);
+        Deque<Entry> open = new ArrayDeque<>(newestFirst);
+        for (boolean first = true; !open.isEmpty(); first = false) {
+            List<Backup> kept = new ArrayList<>();
+            while (kept.size() < keep && !open.isEmpty()) {
+                Entry entry = open.remove();
+                // a backup need not be verified if no older one can be deleted
+                if (open.size() < keep - kept.size() || isIntact(entry)) {
+                    kept.add(backupOf(entry));
+                    if (!first) {
+                        skip(
+                                entry,
+                                "no newer backup is known to have all its writes; delete it yourself if you do not need them");
+                    }
+                }
+            }
+            Predicate<Backup> isSuperseded = supersededBy(kept, all);
+            for (Entry entry : List.copyOf(open)) {
+                boolean unrecorded = backupOf(entry).lineage().isEmpty();
+                if (unrecorded ? force : isSuperseded.test(backupOf(entry))) {
+                    surplus.add(entry);
+                } else if (unrecorded) {
+                    skip(entry, "it does not record its ancestry; to delete it anyway, add --force");
+                } else {
+                    continue;
+                }
+                open.remove(entry);
             }
         }
         return surplus;
+    }
+
+    /** Returns the test whether one of the {@code kept} backups has all data of a backup, or later data. */
+    private static Predicate<Backup> supersededBy(List<Backup> kept, List<Backup> all) {
+        Predicate<Backup> superseded = backup -> false;
+        for (Map.Entry<List<String>, List<BackupLineage>> lacking : kept.stream()
+                .collect(Collectors.groupingBy(
+                        Backup::leftOut, Collectors.mapping(BackupLineage::of, Collectors.toList())))
+                .entrySet()) {
+            superseded = superseded.or(BackupLineage.ancestorsOf(lacking.getValue(), all)
+                    .and(backup -> Collections.disjoint(backup.databases(), lacking.getKey())));
+        }
+        return superseded;
     }
 
     private static Backup backupOf(Entry entry) {

@@ -6,6 +6,7 @@ import io.quorlite.agent.cli.CommandLines;
 import io.quorlite.agent.data.backup.BackupPruning;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.datastore.LoopbackCluster;
 import io.quorlite.internal.backup.Passphrase;
 import io.quorlite.internal.backup.TestEncryption;
 import io.quorlite.mvcc.Bytes;
@@ -13,21 +14,26 @@ import io.quorlite.mvcc.Op;
 import io.quorlite.node.internal.data.backup.BackupCatalog;
 import io.quorlite.node.internal.data.backup.DownloadedBackup;
 import io.quorlite.testing.Directories;
+import io.quorlite.testing.Full;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(120)
 class BackupPruneCommandTest {
@@ -159,24 +165,85 @@ class BackupPruneCommandTest {
         assertThat(names(encrypted)).containsExactly("3.enc", "4.enc");
     }
 
-    /** The rolled-back node has the higher revisions, so the backup with the lost write looks like the older one. */
+    /** Either history may have the higher revisions. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 9})
+    void keepsTheNewestBackupOfEachHistory(int lostWrites) throws Exception {
+        Path backups = Files.createDirectory(folder.resolve("backups"));
+        writeAndBackUp("original", 1, backups.resolve("common.db"));
+        Directories.copy(folder.resolve("original"), folder.resolve("image"));
+        writeAndBackUp("original", lostWrites, backups.resolve("lost.db"));
+        writeAndBackUp("image", 2, backups.resolve("older.db"));
+        writeAndBackUp("image", 2, backups.resolve("newest.db"));
+
+        assertThat(run("backup", "prune", "--keep", "1", "--all", "--force", backups.toString()))
+                .isZero();
+
+        assertThat(names(backups)).containsExactly("lost.db", "newest.db");
+        assertThat(err.toString()).contains("no newer backup is known to have all its writes");
+    }
+
     @Test
-    void keepsTheBackupOfRolledBackWritesUnlessForced() throws Exception {
+    void keepsTheLastBackupOfADatabaseThatNewerOnesOmit() throws Exception {
+        Path backups = Files.createDirectory(folder.resolve("backups"));
+        try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(folder.resolve("store")))) {
+            store.databases().create("shop").get(30, TimeUnit.SECONDS);
+            for (int i = 1; i <= 4; i++) {
+                store.put(Op.Put.of(Bytes.utf8("key"), Bytes.utf8("value"))).get(30, TimeUnit.SECONDS);
+                store.backup(backups.resolve(i + ".db"), i > 2 ? Set.of("shop") : Set.of());
+            }
+        }
+
+        assertThat(run("backup", "prune", "--keep", "1", "--all", backups.toString()))
+                .isZero();
+
+        assertThat(names(backups)).containsExactly("2.db", "4.db");
+    }
+
+    @Test
+    @Full
+    void deletesABackupWithoutALineageOnlyIfForced() throws Exception {
+        Path backups = Files.createDirectory(folder.resolve("backups"));
+        try (LoopbackCluster cluster = new LoopbackCluster(
+                        folder.resolve("cluster"), config -> config.requestTimeout(Duration.ofSeconds(1)))
+                .startAll()) {
+            int survivor = cluster.leader();
+            cluster.stop((survivor + 1) % LoopbackCluster.SIZE);
+            cluster.stop((survivor + 2) % LoopbackCluster.SIZE);
+            cluster.member(survivor).backup(backups.resolve("1.db"));
+            cluster.member(survivor).backup(backups.resolve("2.db"));
+        }
+
+        assertThat(run("backup", "prune", "--keep", "1", "--all", backups.toString()))
+                .isZero();
+        assertThat(names(backups)).hasSize(2);
+        assertThat(err.toString()).contains("1.db: it does not record its ancestry", "--force");
+
+        assertThat(run("backup", "prune", "--keep", "1", "--all", "--force", backups.toString()))
+                .isZero();
+        assertThat(names(backups)).containsExactly("2.db");
+    }
+
+    @Test
+    void recoverNamesTheBackupWithTheWritesThatARolledBackNodeLacks() throws Exception {
         Path backups = Files.createDirectory(folder.resolve("backups"));
         writeAndBackUp("original", 1, backups.resolve("common.db"));
         Directories.copy(folder.resolve("original"), folder.resolve("image"));
         writeAndBackUp("original", 1, backups.resolve("lost.db"));
-        writeAndBackUp("image", 2, backups.resolve("older.db"));
-        writeAndBackUp("image", 2, backups.resolve("newest.db"));
+        for (int i = 0; i < 3; i++) {
+            writeAndBackUp("image", 2, backups.resolve("later-" + i + ".db"));
+        }
 
-        assertThat(run("backup", "prune", "--keep", "1", "--all", backups.toString()))
+        assertThat(run(
+                        "recover",
+                        "--backups",
+                        backups.toString(),
+                        "--data-dir",
+                        folder.resolve("image").toString()))
                 .isZero();
-        assertThat(names(backups)).containsExactly("lost.db", "newest.db");
-        assertThat(err.toString()).contains("skipped " + backups.resolve("lost.db"), "--force");
 
-        assertThat(run("backup", "prune", "--keep", "1", "--all", "--force", backups.toString()))
-                .isZero();
-        assertThat(names(backups)).containsExactly("newest.db");
+        assertThat(out.toString())
+                .contains("Most complete data found: unknown", "lost.db --dry-run", "2 more backup files");
     }
 
     private void writeAndBackUp(String data, int writes, Path file) throws Exception {

@@ -89,12 +89,24 @@ class RecoveryPlannerTest {
                 replica("n1", "long"),
                 List.of(new Replica("n2", State.STOPPED, CLUSTER, "", rolledBack)),
                 List.of(),
+                List.of(),
                 null);
 
         Plan plan = RecoveryPlanner.plan(survey, List.of("--compare", "n2"));
 
         assertThat(plan.mostComplete()).isEqualTo("n1");
         assertThat(commands(plan)).isEqualTo("recover force-single --compare n2 --i-accept-data-loss");
+    }
+
+    @Test
+    void servingClusterIsNotTheMostCompleteCopyWhileItWarnsOfABackup() {
+        RecoverySurvey survey =
+                new RecoverySurvey(replica("n1", "serving"), List.of(), List.of(), List.of("a fork"), null);
+
+        Plan plan = RecoveryPlanner.plan(survey, List.of());
+
+        assertThat(plan.mostComplete()).isNull();
+        assertThat(commands(plan)).isEqualTo("status");
     }
 
     @Test
@@ -124,6 +136,7 @@ class RecoveryPlannerTest {
                         : Stream.of(backups.split(" ", -1))
                                 .map(RecoveryPlannerTest::source)
                                 .toList(),
+                List.of(),
                 otherStart);
     }
 
@@ -142,7 +155,8 @@ class RecoveryPlannerTest {
         int timeline = name.matches("t\\d") ? name.charAt(1) - '0' : 0;
         boolean continuous = name.startsWith("t");
         String cluster = name.equals("foreign") ? "00000000000000c2" : CLUSTER;
-        return new Source(continuous ? "target" : name, continuous, timeline, cluster, 1, Instant.EPOCH, List.of());
+        return new Source(
+                continuous ? "target" : name, continuous, timeline, cluster, 1, Instant.EPOCH, false, List.of());
     }
 
     private static String commands(Plan plan) {

@@ -179,7 +179,7 @@ public final class Node implements AutoCloseable {
         status.reportWarnings(() -> MissingBackupWarnings.of(
                 store.system(), store.databases().names(), backupScheduler.settings(), Instant.now()));
         status.reportWarnings(() -> Stream.ofNullable(backupScheduler.divergedBackups())
-                .map(text -> new ClusterStatus.Warning("W-BACKUP-DIVERGED", text))
+                .map(text -> new ClusterStatus.Warning(ClusterStatus.Warning.BACKUP_DIVERGED, text))
                 .toList());
         shared.listen(effective -> {
             store.historyRetention(RetentionSettings.of(effective));

@@ -174,6 +174,12 @@ public record ClusterStatus(
     public record Warning(String code, String text) {
         /** The code of the warning that an arbiter's heap size limits how many keys the cluster can store. */
         public static final String ARBITER_HEAP = "W-ARBITER-HEAP";
+
+        /** The code of the warning that a scheduled backup may have writes which the cluster lacks. */
+        public static final String BACKUP_DIVERGED = "W-BACKUP-DIVERGED";
+
+        /** The code of the warning that another timeline may have writes which the cluster lacks. */
+        public static final String CONTINUOUS_FORK = "W-CONTINUOUS-FORK";
     }
 
     /** Returns the cluster version. Release 0.1 does not report one. */

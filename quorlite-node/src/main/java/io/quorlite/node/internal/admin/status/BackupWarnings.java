@@ -43,7 +43,7 @@ final class BackupWarnings {
                     .filter(Objects::nonNull)
                     .forEach(warnings::add);
             if (backup.fork() != null) {
-                warnings.add(new Warning("W-CONTINUOUS-FORK", backup.fork()));
+                warnings.add(new Warning(Warning.CONTINUOUS_FORK, backup.fork()));
             }
             for (ContinuousStatus.NodeProblem one :
                     Objects.requireNonNullElse(backup.nodeProblems(), List.<ContinuousStatus.NodeProblem>of())) {
