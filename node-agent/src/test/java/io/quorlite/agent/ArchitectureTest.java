@@ -59,7 +59,7 @@ class ArchitectureTest {
             observe.tracing:    host.config
             sql.databases:      host.config sql.shell
             sql.kvsql:          data.keys sql.shell support.http support.kubernetes
-            sql.shell:
+            sql.shell:          host.config
             support.demo:       admin host.config node support.load
             support.error:
             support.http:

@@ -26,7 +26,7 @@ final class SqlArgument {
                     ExitCode.USAGE,
                     "ENCODING",
                     "The argument of -c is not valid text in the locale's encoding, so no statement was run.",
-                    "Convert it to UTF-8, or pass it on standard input, which also accepts Windows-1252.");
+                    "Convert it to UTF-8, or pass it on standard input with --encoding.");
         }
     }
 

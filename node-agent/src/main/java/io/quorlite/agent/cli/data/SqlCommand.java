@@ -64,6 +64,12 @@ public final class SqlCommand extends AgentCommand {
     @Nullable String command;
 
     @Option(
+            names = "--encoding",
+            paramLabel = "NAME",
+            description = "The encoding of a script on standard input, such as windows-1252 (default: UTF-8).")
+    String encoding = "UTF-8";
+
+    @Option(
             names = "--mode",
             paramLabel = "MODE",
             description = "The output mode: table, csv, json or line (default: table).")
@@ -128,7 +134,7 @@ public final class SqlCommand extends AgentCommand {
                 runInteractive(shell);
                 return ExitCode.OK;
             } else {
-                shell.run(System.in);
+                shell.run(System.in, encoding);
             }
             shell.requireFinished();
             return ExitCode.OK;

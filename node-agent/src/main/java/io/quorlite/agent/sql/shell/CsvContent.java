@@ -1,5 +1,6 @@
 package io.quorlite.agent.sql.shell;
 
+import io.quorlite.node.internal.host.config.TextLines;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ExitCode;
 import java.io.IOException;

@@ -1,6 +1,7 @@
 package io.quorlite.agent.sql.shell;
 
 import io.quorlite.agent.sql.shell.ImportOptions.Dialect;
+import io.quorlite.node.internal.host.config.TextLines;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ExitCode;
 import java.io.IOException;

@@ -2,6 +2,8 @@ package io.quorlite.agent.sql.shell;
 
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ExitCode;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -31,15 +33,16 @@ record ImportOptions(
         @Nullable DecimalMark decimalMark) {
     private static final String USAGE = """
     Usage: .import [OPTION...] FILE TABLE
-      --skip N       skips N leading lines
-      --no-header    the file has no column names
-      --keep-empty   imports rows without any value as NULLs
-      --trim         strips the spaces around unquoted cells
-      --decimal MARK numbers have a decimal point or comma
-      --csv          cells are separated by commas, as in sqlite3
-      --ascii        cells and rows are separated by 0x1F and 0x1E, as in sqlite3
-      --colsep CHAR  cells are separated by CHAR; \\t is a tab
-      --schema NAME  the table's schema: main or temp""";
+      --skip N        skips N leading lines
+      --no-header     the file has no column names
+      --keep-empty    imports rows without any value as NULLs
+      --trim          strips the spaces around unquoted cells
+      --decimal MARK  numbers have a decimal point or comma
+      --csv           cells are separated by commas, as in sqlite3
+      --ascii         cells and rows are separated by 0x1F and 0x1E, as in sqlite3
+      --colsep CHAR   cells are separated by CHAR; \\t is a tab
+      --encoding NAME the file is not UTF-8, but for example windows-1252
+      --schema NAME   the table's schema: main or temp""";
 
     /** The file format that the user has named with an option of {@code sqlite3}, if any. */
     enum Dialect {
@@ -58,6 +61,7 @@ record ImportOptions(
         Dialect dialect = Dialect.DETECTED;
         Character separator = null;
         DecimalMark decimalMark = null;
+        Charset encoding = StandardCharsets.UTF_8;
         for (Iterator<String> words = arguments.iterator(); words.hasNext(); ) {
             String word = words.next();
             switch (word.startsWith("--") ? word.substring(1) : word) { // sqlite3 accepts one dash or two
@@ -69,6 +73,7 @@ record ImportOptions(
                 case "-ascii" -> dialect = Dialect.ASCII;
                 case "-colsep" -> separator = separator(value(word, words));
                 case "-decimal" -> decimalMark = decimalMark(value(word, words));
+                case "-encoding" -> encoding = InputFile.encoding(value(word, words));
                 case "-schema" -> schema = value(word, words);
                 case "-v" -> {} // -v is ignored: the summary is always printed
                 default -> {
@@ -83,7 +88,7 @@ record ImportOptions(
             throw usage(".import takes a file and a table; put a name with spaces in quotes.");
         }
         return new ImportOptions(
-                InputFile.named(names.get(0)),
+                InputFile.named(names.get(0), encoding),
                 schema,
                 names.get(1),
                 skip,

@@ -6,6 +6,7 @@ import io.quorlite.jdbc.session.SessionException;
 import io.quorlite.jdbc.session.internal.ChangePoll;
 import io.quorlite.jdbc.session.internal.SqlText;
 import io.quorlite.jdbc.session.internal.SqlTokens;
+import io.quorlite.node.internal.host.config.TextLines;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ErrorTranslator;
 import io.quorlite.node.internal.support.error.ExitCode;
@@ -93,10 +94,11 @@ public final class Shell {
      * Runs the script on standard input until its end or {@code .quit}. Each statement runs as soon as its last line
      * has arrived.
      *
+     * @param encoding the name of the script's encoding, which applies if the script has no byte order mark
      * @throws AgentException at the first failure, with its line number; later statements are not run
      */
-    public void run(InputStream script) throws IOException {
-        run(new TextLines(script, "standard input"));
+    public void run(InputStream script, String encoding) throws IOException {
+        run(new TextLines(script, "standard input", InputFile.encoding(encoding), InputFile.ENCODING_ADVICE));
     }
 
     /**
@@ -105,8 +107,8 @@ public final class Shell {
      */
     public void run(String text) throws IOException {
         oneLine = !text.strip().contains("\n");
-        // Prepend a byte order mark, so that TextLines decodes the text as UTF-8 instead of guessing the encoding.
-        run(new TextLines(new ByteArrayInputStream(('\ufeff' + text).getBytes(StandardCharsets.UTF_8)), "-c"));
+        run(new TextLines(
+                new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8)), "-c", StandardCharsets.UTF_8, ""));
     }
 
     private void run(TextLines lines) throws IOException {
@@ -219,8 +221,9 @@ public final class Shell {
     }
 
     private String read(List<String> arguments) throws IOException {
-        if (arguments.size() != 1) {
-            throw new AgentException(ExitCode.USAGE, "Usage: .read FILE");
+        boolean hasEncoding = arguments.size() == 3 && arguments.get(0).equals("--encoding");
+        if (arguments.size() != 1 && !hasEncoding) {
+            throw new AgentException(ExitCode.USAGE, "Usage: .read [--encoding NAME] FILE");
         }
         if (readDepth == READ_DEPTH_MAX) {
             throw new AgentException(
@@ -228,7 +231,9 @@ public final class Shell {
                     ".read is nested more than " + READ_DEPTH_MAX
                             + " levels deep; check whether a script reads itself");
         }
-        InputFile script = InputFile.named(arguments.get(0));
+        InputFile script = InputFile.named(
+                arguments.get(arguments.size() - 1),
+                hasEncoding ? InputFile.encoding(arguments.get(1)) : StandardCharsets.UTF_8);
         StatementReader outerReader = reader;
         Path outerFile = file;
         reader = new StatementReader();

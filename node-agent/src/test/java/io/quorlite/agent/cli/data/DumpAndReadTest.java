@@ -222,12 +222,15 @@ class DumpAndReadTest {
     }
 
     @Test
-    void readDetectsEncodingAndReportsPlaceOfError() throws Exception {
+    void readHonoursByteOrderMarkAndReportsPlaceOfError() throws Exception {
         Path script = temp.resolve("script.sql");
-        for (String charset : List.of("UTF-8", "UTF-16", "windows-1252")) {
+        for (String charset : List.of("UTF-8", "UTF-16")) {
             Files.writeString(script, "-- names\r\nSELECT 'Zoë'", Charset.forName(charset));
             assertThat(run("db", ".read " + script + "\nSELECT 2;")).isEqualTo("Zoë\n2\n");
         }
+        Files.writeString(script, "SELECT 'Zoë'", Charset.forName("x-MacRoman"));
+        assertThatThrownBy(() -> run("db", ".read " + script)).hasMessageContaining("is not valid UTF-8");
+        assertThat(run("db", ".read --encoding MacRoman " + script)).isEqualTo("Zoë\n");
         Files.writeString(script, "SELECT 1;\nSELECT * FROM missing;");
         assertThatThrownBy(() -> run("db", ".read " + script)).hasMessage(script + ", line 2: no such table: missing");
         Files.writeString(script, ".read " + script);

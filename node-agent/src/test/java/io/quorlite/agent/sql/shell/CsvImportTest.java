@@ -116,13 +116,13 @@ class CsvImportTest {
                 "UTF-16BE     | n | ; | \\n",
                 "windows-1252 | n | ; | \\r\\n",
             })
-    void detectsEncodingSeparatorAndLineEnding(String charset, String marked, String separator, String end)
+    void detectsByteOrderMarkSeparatorAndLineEnding(String charset, String marked, String separator, String end)
             throws Exception {
         String text = PEOPLE.replace("§", separator.replace("T", "\t"))
                 .replace("\n", end.replace("\\r", "\r").replace("\\n", "\n"));
         Path file = file(text, Charset.forName(charset), marked.equals("y") ? "\ufeff" : "");
 
-        assertThat(load(file.toString(), "people"))
+        assertThat(load("--encoding", marked.equals("y") ? "UTF-8" : charset, file.toString(), "people"))
                 .startsWith("Imported 3 rows into people: name, age, note (" + charset + ", ");
 
         assertThat(rows("SELECT name || '|' || coalesce(age, 'null') || '|' || note FROM people"))

@@ -60,7 +60,7 @@ class ShellTest {
 
     private String run(ShellSettings settings, String script) throws IOException {
         StringWriter out = new StringWriter();
-        shell(out, settings).run(new ByteArrayInputStream(script.getBytes(UTF_8)));
+        shell(out, settings).run(new ByteArrayInputStream(script.getBytes(UTF_8)), "UTF-8");
         return out.toString();
     }
 
@@ -182,8 +182,10 @@ class ShellTest {
         StringWriter out = new StringWriter();
 
         assertThatThrownBy(() -> shell(out, ShellSettings.forPipe(Mode.CSV, false))
-                        .run(new ByteArrayInputStream(
-                                script.replace("\\n", "\n").getBytes(UTF_8))))
+                        .run(
+                                new ByteArrayInputStream(
+                                        script.replace("\\n", "\n").getBytes(UTF_8)),
+                                "UTF-8"))
                 .isInstanceOf(AgentException.class)
                 .hasMessageStartingWith(message);
         assertThat(out).hasToString("1\n");
@@ -203,8 +205,8 @@ class ShellTest {
             StringWriter out = new StringWriter();
             Shell shell = shell(out, ShellSettings.forPipe(Mode.CSV, false));
 
-            shell.run(new ByteArrayInputStream(script));
-            shell.run(".read " + Files.write(folder.resolve("script.sql"), script));
+            shell.run(new ByteArrayInputStream(script), charset);
+            shell.run(".read --encoding " + charset + " " + Files.write(folder.resolve("script.sql"), script));
 
             assertThat(out).as(charset).hasToString("1\n5A6FC3AB\n".repeat(2));
         }
@@ -213,7 +215,7 @@ class ShellTest {
     @Test
     void runsEachStatementOfPipeBeforeReadingOn() throws Exception {
         StringWriter out = new StringWriter();
-        Deque<String> writes = new ArrayDeque<>(List.of("SELECT 1;\n", "SELECT 'Zoë'\n;\n", ".quit\n"));
+        Deque<String> writes = new ArrayDeque<>(List.of("SEL", "ECT 1;\n", "SELECT 'Zoë'\n;\n", ".quit\n"));
         List<String> printedBeforeRead = new ArrayList<>();
         InputStream pipe = new InputStream() {
             @Override
@@ -230,9 +232,9 @@ class ShellTest {
             }
         };
 
-        shell(out, ShellSettings.forPipe(Mode.CSV, false)).run(pipe);
+        shell(out, ShellSettings.forPipe(Mode.CSV, false)).run(pipe, "ISO-8859-1");
 
-        assertThat(printedBeforeRead).containsExactly("", "1\n", "1\nZoë\n");
+        assertThat(printedBeforeRead).containsExactly("", "", "1\n", "1\nZoë\n");
     }
 
     @Test

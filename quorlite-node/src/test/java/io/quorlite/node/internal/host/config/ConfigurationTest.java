@@ -262,15 +262,8 @@ class ConfigurationTest {
 
     /** Covers the encodings that common editors save files in. */
     @ParameterizedTest
-    @CsvSource({
-        "UTF-8, ''",
-        "UTF-8, '\uFEFF'",
-        "UTF-16LE, '\uFEFF'",
-        "UTF-16BE, '\uFEFF'",
-        "UTF-16LE, ''",
-        "UTF-16BE, ''"
-    })
-    void readsUtf8AndUtf16WithOrWithoutByteOrderMark(String encoding, String mark) throws IOException {
+    @CsvSource({"UTF-8, ''", "UTF-8, '\uFEFF'", "UTF-16LE, '\uFEFF'", "UTF-16BE, '\uFEFF'"})
+    void readsUtf8OrTheEncodingOfAByteOrderMark(String encoding, String mark) throws IOException {
         String text = mark + "Name: n1\r\ncluster:\r\n  failure-domain: Köln\r\n";
         Files.write(file, text.getBytes(Charset.forName(encoding)));
 
@@ -284,8 +277,7 @@ class ConfigurationTest {
     void reportsLineOfLegacyCodePageCharacter() throws IOException {
         Files.write(file, "name: n1\ncluster: {failureDomain: Köln}\n".getBytes(StandardCharsets.ISO_8859_1));
 
-        assertThatThrownBy(() -> load(Map.of(), Map.of()))
-                .hasMessage(file + ", line 2: the text starting at 'öln}' is not valid UTF-8.");
+        assertThatThrownBy(() -> load(Map.of(), Map.of())).hasMessage("Line 2 of " + file + " is not valid UTF-8.");
     }
 
     @Test
