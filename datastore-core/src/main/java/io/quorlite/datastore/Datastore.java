@@ -24,10 +24,14 @@ import io.quorlite.internal.node.RaftLog;
 import io.quorlite.internal.sql.storage.EmbeddedNodes;
 import io.quorlite.internal.storage.directory.StorePresence;
 import io.quorlite.internal.storage.sqlite.SqliteVersion;
+import io.quorlite.internal.watch.ResumingWatch;
 import io.quorlite.jdbc.session.internal.HeapBudget;
 import io.quorlite.members.Alarms;
 import io.quorlite.members.ClusterVersion;
+import io.quorlite.mvcc.Bytes;
+import io.quorlite.mvcc.KeyEvent;
 import io.quorlite.mvcc.KeyRange;
+import io.quorlite.mvcc.KeyValue;
 import io.quorlite.mvcc.Op;
 import io.quorlite.mvcc.OpResult;
 import io.quorlite.mvcc.RangeResult;
@@ -50,6 +54,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -59,7 +64,7 @@ import java.util.function.Supplier;
  *
  * <pre>{@code
  * try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(dir))) {
- *     store.put(Op.Put.of(Bytes.utf8("greeting"), Bytes.utf8("hello"))).join();
+ *     store.put("greeting", "hello").join();
  * }
  * }</pre>
  *
@@ -274,6 +279,17 @@ public final class Datastore implements AutoCloseable {
         return logins;
     }
 
+    /** Reads one key linearizably. The key is encoded in UTF-8. Completes with empty if the key does not exist. */
+    public CompletableFuture<Optional<KeyValue>> get(String key) {
+        return range(KeyRange.single(Bytes.utf8(key)))
+                .thenApply(found -> found.kvs().stream().findFirst());
+    }
+
+    /** Writes one key without a lease, as {@link #put(Op.Put)} does. The key and the value are encoded in UTF-8. */
+    public CompletableFuture<OpResult.Put> put(String key, String value) {
+        return put(Op.Put.of(Bytes.utf8(key), Bytes.utf8(value)));
+    }
+
     /** Writes a key, with the semantics and options of etcd's Put. */
     public CompletableFuture<OpResult.Put> put(Op.Put put) {
         return hostClient.put(put);
@@ -290,6 +306,11 @@ public final class Datastore implements AutoCloseable {
      */
     public CompletableFuture<TxnResult> txn(Txn txn, ReadLevel level) {
         return hostClient.txn(txn, level);
+    }
+
+    /** Reads all keys of a range linearizably, in key order. */
+    public CompletableFuture<RangeResult> range(KeyRange keys) {
+        return range(Op.Range.of(keys), ReadLevel.LINEARIZABLE);
     }
 
     /** Reads a range of keys, all at a single revision. */
@@ -320,6 +341,25 @@ public final class Datastore implements AutoCloseable {
      */
     public void historyRetention(HistoryRetention retention) {
         node.autoCompaction().retention(retention);
+    }
+
+    /**
+     * Calls {@code listener} for each change of the keys, in order and exactly once. The calls run one at a time on the
+     * callback threads, and may block. The watch continues across leader changes and repairs of this member.
+     *
+     * @param startRevision the first revision to deliver, such as one more than a read's revision; 0 for the changes
+     *     that this member applies from now on
+     * @return a future whose cancellation ends the watch. It fails if the listener throws, if the store closes, or with
+     *     {@link DatastoreException.Kind#COMPACTED} if a compaction or a restore has dropped changes that it still
+     *     needs
+     */
+    public CompletableFuture<Void> watch(KeyRange keys, long startRevision, Consumer<KeyEvent> listener) {
+        return ResumingWatch.start(
+                this::watch,
+                () -> node.terminated().isDone(),
+                keys,
+                startRevision == 0 ? revision() + 1 : startRevision,
+                listener);
     }
 
     /** Opens a watch stream that delivers its messages to {@code sink}. */

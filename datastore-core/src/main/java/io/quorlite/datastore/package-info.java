@@ -17,14 +17,14 @@
  * <p>A write is durable when its future completes. Each write gets its own revision, one higher than the previous one.
  *
  * <pre>{@code
- * Bytes key = Bytes.utf8("greeting");
- * long revision = store.put(Op.Put.of(key, Bytes.utf8("hello"))).join().revision();
+ * long revision = store.put("greeting", "hello").join().revision();
  * }</pre>
  *
  * <p>Use a transaction for several atomic changes or for a conditional change. This one writes only if the key has not
  * been modified since {@code revision}:
  *
  * <pre>{@code
+ * Bytes key = Bytes.utf8("greeting");
  * Txn txn = new Txn(
  *         List.of(Compare.modRevision(key, revision)),
  *         List.of(Op.Put.of(key, Bytes.utf8("hello again"))),
@@ -34,41 +34,23 @@
  *
  * <h2>Read</h2>
  *
- * <p>Read a key, a prefix or any range; {@link io.quorlite.datastore.ReadLevel} selects the consistency. Old revisions
- * stay readable until you call {@link io.quorlite.datastore.Datastore#compact}, which you should do periodically.
+ * <p>Read a key, a prefix or any range. These reads are linearizable; an {@link io.quorlite.mvcc.Op.Range} with a
+ * {@link io.quorlite.datastore.ReadLevel} has all options. Old revisions stay readable until you call
+ * {@link io.quorlite.datastore.Datastore#compact}, which you should do periodically.
  *
  * <pre>{@code
- * KeyRange greetings = KeyRange.prefix(Bytes.utf8("greet"));
- * for (KeyValue found : store.range(Op.Range.of(greetings), ReadLevel.LINEARIZABLE).join().kvs()) {
- *     System.out.println(found);
- * }
+ * String greeting = store.get("greeting").join().orElseThrow().value().text();
+ * RangeResult greetings = store.range(KeyRange.prefix("greet")).join();
  * }</pre>
  *
  * <h2>Watch</h2>
  *
- * <p>A watch receives every change from a given revision on, in order and exactly once. Its sink is called on the
- * store's callback threads, one call at a time:
+ * <p>A watch receives every change from a given revision on, in order and exactly once. A
+ * {@link io.quorlite.watch.WatchSink} offers more control, such as previous values and backpressure.
  *
  * <pre>{@code
- * ExecutorService listener = Executors.newSingleThreadExecutor();
- * WatchStream watch = store.watch(new WatchSink() {
- *     public boolean isReady() {
- *         return true; // false applies backpressure: delivery pauses until you call sinkReady
- *     }
- *
- *     public void deliver(WatchMessage message) {
- *         listener.execute(() -> System.out.println(message));
- *     }
- *
- *     public void fail(Throwable cause) { // the stream failed; no more messages
- *         listener.execute(() -> System.out.println("to be watched again: " + cause));
- *     }
- *
- *     public void closed(Throwable reason) { // the store was closed normally
- *         listener.shutdown();
- *     }
- * });
- * watch.create(WatchRequest.of(greetings, revision));
+ * var watch = store.watch(KeyRange.prefix("greet"), greetings.revision() + 1, event -> System.out.println(event));
+ * watch.cancel(false); // ends the watch
  * }</pre>
  *
  * <h2>Lease</h2>

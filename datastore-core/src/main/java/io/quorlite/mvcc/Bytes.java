@@ -1,6 +1,8 @@
 package io.quorlite.mvcc;
 
 import io.quorlite.internal.support.Excerpt;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +30,22 @@ public final class Bytes implements Comparable<Bytes> {
     /** Returns the UTF-8 encoding of {@code text}. */
     public static Bytes utf8(String text) {
         return wrap(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /**
+     * Decodes the bytes as UTF-8.
+     *
+     * @throws IllegalStateException if the bytes are not valid UTF-8
+     */
+    public String text() {
+        try {
+            return StandardCharsets.UTF_8
+                    .newDecoder()
+                    .decode(ByteBuffer.wrap(array))
+                    .toString();
+        } catch (CharacterCodingException e) {
+            throw new IllegalStateException("the bytes " + this + " are not valid UTF-8; use toByteArray()", e);
+        }
     }
 
     public int length() {

@@ -23,6 +23,11 @@ public record KeyRange(Bytes from, @Nullable Bytes to, boolean single) {
         return new KeyRange(key, null, false);
     }
 
+    /** Returns the range of all keys that start with the UTF-8 encoding of {@code prefix}. */
+    public static KeyRange prefix(String prefix) {
+        return prefix(Bytes.utf8(prefix));
+    }
+
     /** Returns the range of all keys that start with {@code prefix}. An empty prefix matches all keys. */
     public static KeyRange prefix(Bytes prefix) {
         return prefix.isEmpty() ? all() : new KeyRange(prefix, prefix.prefixEnd(), false);
