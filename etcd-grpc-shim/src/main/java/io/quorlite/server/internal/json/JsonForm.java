@@ -40,6 +40,9 @@ public final class JsonForm implements HttpEncoding {
     /** The limit on the requests in one body. The event loop converts them at once, and the call keeps them. */
     private static final int REQUESTS_MAX = 10_000;
 
+    /** The limit on the JSON values in one body, because the event loop serves no other client while it parses. */
+    private static final int VALUES_MAX = 100_000;
+
     private final MethodDescriptor<?, ?> method;
     private final ProtoMethodDescriptorSupplier schema;
 
@@ -120,7 +123,7 @@ public final class JsonForm implements HttpEncoding {
 
     /**
      * Estimates the heap needed to parse a JSON request body, by counting its values. A body of many small values can
-     * need a hundred times its own size.
+     * need a hundred times its own size. Rejects a body at its first value above {@link #VALUES_MAX}.
      */
     private static long estimateParseBytes(Reader text, boolean many) throws IOException {
         JsonReader json = new JsonReader(text);
@@ -154,6 +157,12 @@ public final class JsonForm implements HttpEncoding {
                     json.skipValue();
                     values++;
                 }
+            }
+            if (values > VALUES_MAX) {
+                throw Status.RESOURCE_EXHAUSTED
+                        .withDescription("the body has more than the limit of " + VALUES_MAX
+                                + " JSON values; split the request, or use gRPC")
+                        .asRuntimeException();
             }
         } while (depth > 0 || (many && json.peek() != JsonToken.END_DOCUMENT));
         return values * VALUE_BYTES;

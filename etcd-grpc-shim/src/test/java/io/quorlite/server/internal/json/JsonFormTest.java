@@ -68,6 +68,25 @@ class JsonFormTest {
         assertThat(requests(RANGE, "{}{}")).hasSize(1);
     }
 
+    @Test
+    void rejectsTooManyValuesWithoutReadingTheRest() {
+        JsonForm txn = new JsonForm(KVGrpc.getTxnMethod());
+        String comparisons = "{\"compare\":[" + "{},".repeat(350_000) + "{}]}";
+        ByteArrayInputStream body = new ByteArrayInputStream(comparisons.getBytes(StandardCharsets.UTF_8));
+
+        assertThatThrownBy(() -> txn.parseRequests(body, memory -> {}))
+                .hasMessageStartingWith("RESOURCE_EXHAUSTED: the body has more than the limit of 100000 JSON values");
+        assertThat(body.available()).isGreaterThan(comparisons.length() / 2);
+    }
+
+    @Test
+    void acceptsTransactionOfTenThousandPuts() {
+        String put = "{\"request_put\":{\"key\":\"Zm9v\",\"value\":\"Zm9v\",\"lease\":1}}";
+        String puts = "{\"success\":[" + (put + ",").repeat(9_999) + put + "]}";
+
+        assertThat(requests(new JsonForm(KVGrpc.getTxnMethod()), puts)).hasSize(1);
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
