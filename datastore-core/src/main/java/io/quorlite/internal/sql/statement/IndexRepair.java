@@ -6,6 +6,7 @@ import static io.quorlite.internal.sql.statement.ImportCheck.texts;
 
 import io.quorlite.internal.sql.common.SqlFailure;
 import io.quorlite.internal.sql.common.SqliteError;
+import io.quorlite.internal.sql.common.StatementAllowance;
 import io.quorlite.internal.sql.common.StatementLimits;
 import io.quorlite.internal.sql.function.CollationGuard;
 import io.quorlite.internal.support.Loggers;
@@ -166,7 +167,7 @@ final class IndexRepair {
     }
 
     private void reindex(Statement statement, String index) throws SQLException {
-        limits.begin(StatementLimits.VALUE_BYTES_MAX);
+        limits.begin(StatementAllowance.unreserved());
         collations.beforeStep();
         try {
             statement.execute("REINDEX main." + quoted(index, "\""));

@@ -65,7 +65,7 @@ public final class WriterDeadline {
     }
 
     /** Returns whether the running statement was interrupted or has timed out. */
-    synchronized boolean isCancelled() {
+    public synchronized boolean isCancelled() {
         return interrupted || (!replaying && isOverdue());
     }
 

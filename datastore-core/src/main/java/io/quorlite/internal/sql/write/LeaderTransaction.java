@@ -7,6 +7,7 @@ import io.quorlite.internal.sql.common.SeededRandom;
 import io.quorlite.internal.sql.common.SessionMemory;
 import io.quorlite.internal.sql.common.SqlFailure;
 import io.quorlite.internal.sql.common.SqliteError;
+import io.quorlite.internal.sql.common.StatementAllowance;
 import io.quorlite.internal.sql.legacy.StatementRecorder;
 import io.quorlite.internal.sql.pages.FileImage;
 import io.quorlite.internal.sql.statement.DatabaseDates;
@@ -69,6 +70,7 @@ public final class LeaderTransaction implements StatementExecutor {
     private final TransactionTranscript transcript;
     private final ForeignKeySwitch foreignKeys;
     private final LiquibaseGuard liquibaseGuard;
+    private final StatementReruns reruns;
 
     private DateRecording dates;
     private Mode mode = Mode.FIRST_RUN;
@@ -91,6 +93,7 @@ public final class LeaderTransaction implements StatementExecutor {
         this.transcript = transcript;
         this.foreignKeys = new ForeignKeySwitch(writer, group, transcript.guardsDrops());
         this.liquibaseGuard = new LiquibaseGuard(writer);
+        this.reruns = new StatementReruns(writer, transcript);
         this.sessionState = transcript.sessionState();
         this.dates = newDateRecording();
     }
@@ -170,9 +173,7 @@ public final class LeaderTransaction implements StatementExecutor {
         return changed;
     }
 
-    /**
-     * Returns whether the transaction may have changed the schema, so that a rollback invalidates cached statements.
-     */
+    /** Returns whether the transaction may have changed the schema, so that a rollback invalidates the caches. */
     boolean hasChangedSchema() {
         return changedSchema;
     }
@@ -214,11 +215,21 @@ public final class LeaderTransaction implements StatementExecutor {
         }
         List<SqlValue> bound = writer.bindable(traits, parameters);
         boolean isQuery = traits.role() == Role.QUERY;
-        try {
-            if (!isQuery) {
-                beforeChange(traits);
+        try (StatementAllowance allowance = reruns.allowance(traits, bound, recorder != null)) {
+            long usedBytes = writer.limits().account().usedBytes();
+            while (true) {
+                if (!isQuery) {
+                    beforeChange(traits);
+                }
+                SqlResult result = isQuery
+                        ? query(traits, bound, allowance, nowMillis, ordinal)
+                        : change(traits, bound, allowance, nowMillis);
+                if (result != null) {
+                    return result;
+                }
+                writer.limits().account().settle(usedBytes);
+                reruns.beforeRerun(allowance);
             }
-            return isQuery ? query(traits, bound, nowMillis, ordinal) : change(traits, bound, nowMillis);
         } catch (SQLException e) {
             SqliteError error = SqliteError.of(e);
             SqlFailure limit = writer.limits().explain(error);
@@ -246,7 +257,7 @@ public final class LeaderTransaction implements StatementExecutor {
         }
         DatabaseDates.Form assigned = DatabaseDates.assignedBy(traits);
         if (assigned != null) {
-            change(assigned.dropOther(), List.of(), group.timeMillis());
+            changeInternally(assigned.dropOther());
         }
     }
 
@@ -300,7 +311,7 @@ public final class LeaderTransaction implements StatementExecutor {
             foreignKeys.requireValidKeys(this);
             liquibaseGuard.beforeCommit();
             if (wroteVirtualTable && changed) {
-                change(FLUSH, List.of(), group.timeMillis());
+                changeInternally(FLUSH);
             }
             publishStatistics();
             if (versionBeforeEdit != null) {
@@ -308,7 +319,7 @@ public final class LeaderTransaction implements StatementExecutor {
             }
             DatabaseDates.Form form = dates.pending();
             if (changed && form != DatabaseDates.Form.NONE && group.replacement() == null) {
-                change(form.create(), List.of(), group.timeMillis());
+                changeInternally(form.create());
             }
         } catch (SQLException e) {
             rolledBack = true;
@@ -363,18 +374,27 @@ public final class LeaderTransaction implements StatementExecutor {
         changed = true;
     }
 
-    private SqlResult query(StatementTraits traits, List<SqlValue> parameters, long nowMillis, int ordinal)
+    /** Runs a query. Returns null if it must run again with the raised allowance. */
+    private @Nullable SqlResult query(
+            StatementTraits traits,
+            List<SqlValue> parameters,
+            StatementAllowance allowance,
+            long nowMillis,
+            int ordinal)
             throws SQLException, SqlFailure {
         writer.restoreSessionState(traits.readsSessionState() ? sessionState : null);
         writer.context().setForQuery(nowMillis, transcript.random().ofQuery(ordinal));
         RowSink.Buffer resultRows = new RowSink.Buffer(writer.limits().account());
-        beginStatement(traits);
         try {
+            beginStatement(allowance);
             writer.run(traits.sql(), parameters, resultRows);
         } catch (SQLException e) {
             SqliteError error = SqliteError.of(e);
             if (error.isMachineSpecific()) {
                 throw e;
+            }
+            if (mode != Mode.RESTORATION && reruns.raise(allowance, error)) {
+                return null;
             }
             throw Objects.requireNonNullElseGet(writer.limits().explain(error), error::failure);
         } finally {
@@ -386,12 +406,13 @@ public final class LeaderTransaction implements StatementExecutor {
         return new SqlResult(resultRows.rows(), 0, sessionState.lastRowid());
     }
 
-    private void beginStatement(StatementTraits traits) throws SQLException {
+    private void beginStatement(StatementAllowance allowance) throws SQLException, SqlFailure {
         if (mode == Mode.RESTORATION) {
             writer.deadline().beginReplay();
         } else {
-            writer.limits().begin(traits.valueBytesMax());
             writer.setInterruptible(true);
+            allowance.reserve(writer.deadline()::isCancelled);
+            writer.limits().begin(allowance);
         }
     }
 
@@ -400,7 +421,13 @@ public final class LeaderTransaction implements StatementExecutor {
         writer.limits().end();
     }
 
-    private SqlResult change(StatementTraits traits, List<SqlValue> parameters, long nowMillis)
+    private void changeInternally(StatementTraits traits) throws SQLException, SqlFailure {
+        change(traits, List.of(), StatementAllowance.unreserved(), group.timeMillis());
+    }
+
+    /** Runs a statement that is not a query. Returns null if it was undone to run again with the raised allowance. */
+    private @Nullable SqlResult change(
+            StatementTraits traits, List<SqlValue> parameters, StatementAllowance allowance, long nowMillis)
             throws SQLException, SqlFailure {
         if ((traits.writesVirtualTable() || traits.createsVirtualTable())
                 && writer.extensions().hasLibraries()) {
@@ -427,8 +454,12 @@ public final class LeaderTransaction implements StatementExecutor {
         Set<String> largePages =
                 traits.configuresFullText() ? Fts5Guard.tablesWithLargePages(writer.connection()) : null;
         RowSink.Buffer resultRows = new RowSink.Buffer(writer.limits().account());
-        StatementOutcome outcome =
-                run(traits, parameters, nowMillis, statements == null ? resultRows : statements.hashing(resultRows));
+        RowSink sink = statements == null ? resultRows : statements.hashing(resultRows);
+        StatementOutcome outcome = run(traits, parameters, allowance, nowMillis, sink);
+        if (outcome == null) {
+            undoForRerun();
+            return null;
+        }
         SqliteError error = outcome.error();
         SqlFailure limit = error == null ? null : writer.limits().explain(error);
         if (limit != null || resultRows.isTooLarge()) {
@@ -486,20 +517,39 @@ public final class LeaderTransaction implements StatementExecutor {
         return tables;
     }
 
-    private StatementOutcome run(StatementTraits traits, List<SqlValue> parameters, long nowMillis, RowSink sink)
-            throws SQLException {
+    private void undoForRerun() throws SQLException, SqlFailure {
+        if (!reruns.undoWrite()) {
+            SqlFailure failure = undoStatement(SqlFailure.conflict("cannot replay the transaction; retry it"));
+            if (rolledBack || failure.kind() == SqlFailure.Kind.CANCELLED) {
+                throw failure;
+            }
+        }
+    }
+
+    /** Returns null if the statement has exceeded a limit that was then raised. */
+    private @Nullable StatementOutcome run(
+            StatementTraits traits,
+            List<SqlValue> parameters,
+            StatementAllowance allowance,
+            long nowMillis,
+            RowSink sink)
+            throws SQLException, SqlFailure {
         writer.restoreSessionState(traits.readsSessionState() || traits.rowid() == Rowid.DEPENDS ? sessionState : null);
         writer.context()
                 .setForWrite(
                         nowMillis,
                         recorder == null
-                                ? transcript.random().ofWrite(writes++)
-                                : SeededRandom.ofStatement(transcript.seed(), writes++),
+                                ? transcript.random().ofWrite(writes)
+                                : SeededRandom.ofStatement(transcript.seed(), writes),
                         traits.clockFreeFunctions(),
                         recorder != null);
-        beginStatement(traits);
         try {
-            return writer.write(traits.sql(), parameters, sink, traits.countsChanges());
+            beginStatement(allowance);
+            StatementOutcome outcome = mode == Mode.RESTORATION
+                    ? writer.write(traits.sql(), parameters, sink, traits.countsChanges())
+                    : reruns.write(traits, parameters, allowance, sink);
+            writes += outcome == null ? 0 : 1;
+            return outcome;
         } finally {
             endStatement();
         }
@@ -525,8 +575,7 @@ public final class LeaderTransaction implements StatementExecutor {
         }
         if (traits.createsVirtualTable() && succeeded && recorder == null) {
             // SQLite reports a ROLLBACK TO to a new virtual table only after the table has seen a savepoint. A
-            // full-text
-            // table would otherwise keep its buffered rows, and fail every later statement of the commit group.
+            // full-text table would otherwise keep its buffered rows, and fail the commit group's later statements.
             writer.savepoint();
             writer.release();
         }
