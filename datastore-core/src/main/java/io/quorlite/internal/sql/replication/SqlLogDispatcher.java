@@ -99,6 +99,10 @@ public final class SqlLogDispatcher implements AutoCloseable {
         if (complete != CAUGHT_UP) {
             reached(stored); // no more entries will be replayed
         }
+        if (!batch.commitGroups().isEmpty()) {
+            // After a crash, only the key-value store's applied index tells Raft that these entries are committed.
+            state.save();
+        }
         for (ApplyBatch.OrderedCommitGroup each : batch.commitGroups()) {
             databases.apply(each.group(), each.bytes(), each.index(), each.term());
         }

@@ -87,6 +87,20 @@ class SqlRestartTest {
         assertGoesOn(later);
     }
 
+    /** Otherwise a rolled-back quorum could overwrite those entries, and this member would keep their pages. */
+    @Test
+    void killedMemberKnowsThatItsAppliedSqlEntriesAreCommitted() throws Exception {
+        Path killed = temp.resolve("killed");
+        long before;
+        try (Datastore store = open(later)) {
+            insert(store, 1);
+            before = DatastoreAccess.node(store).replica().appliedIndex();
+            insert(store, 1);
+            copyRunning(later, killed);
+        }
+        assertThat(QuorumLoss.inspect(killed).committedIndex()).isGreaterThan(before);
+    }
+
     @Test
     void rebuildsMissingDatabaseFromLog() throws Exception {
         delete(later.resolve(SQL));
