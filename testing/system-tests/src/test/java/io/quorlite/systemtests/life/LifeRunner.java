@@ -23,15 +23,20 @@ import org.slf4j.LoggerFactory;
 public final class LifeRunner {
     private LifeRunner() {}
 
-    /** Takes a directory and the seeds. Prints a line for each seed, and keeps the files of the failed ones. */
+    /**
+     * Takes a directory and the seeds. Prints a line for each seed, and keeps the files of the failed ones. In the form
+     * {@code SEED:STEP,STEP}, a seed keeps its steps although the simulation gains new ones.
+     */
     public static void main(String[] arguments) throws Exception {
         logToJournals();
         ExecutorService threads = Executors.newFixedThreadPool(Integer.getInteger("life.threads", 6));
         List<Future<Boolean>> lives = new ArrayList<>();
         for (int i = 1; i < arguments.length; i++) {
-            long seed = Long.parseLong(arguments[i]);
+            List<String> words = List.of(arguments[i].split("[:,]", -1));
+            long seed = Long.parseLong(words.get(0));
+            List<Step> script = words.stream().skip(1).map(Step::valueOf).toList();
             int network = i % Site.NETWORKS;
-            lives.add(threads.submit(() -> run(seed, Path.of(arguments[0], String.valueOf(seed)), network)));
+            lives.add(threads.submit(() -> run(seed, script, Path.of(arguments[0], String.valueOf(seed)), network)));
         }
         int exitCode = 1;
         try {
@@ -46,10 +51,10 @@ public final class LifeRunner {
         System.exit(exitCode);
     }
 
-    private static boolean run(long seed, Path directory, int network) throws IOException {
+    private static boolean run(long seed, List<Step> script, Path directory, int network) throws IOException {
         ClusterLife life = new ClusterLife(seed, directory, network);
         try (life) {
-            life.live();
+            life.live(script);
         } catch (Exception | AssertionError e) {
             Files.writeString(directory.resolve("journal"), Throwables.getStackTrace(e), StandardOpenOption.APPEND);
             System.out.println("FAILED seed " + seed + " " + life.story + ": "
@@ -72,6 +77,9 @@ public final class LifeRunner {
                 Site site = Site.CURRENT.get();
                 if (site != null) {
                     site.note("  " + event.getLevel() + " [" + event.getThreadName() + "] " + text);
+                    if (event.getLevel().isGreaterOrEqual(Level.WARN)) {
+                        site.warnings.add(text);
+                    }
                 }
                 NodeThread run = NodeThread.CURRENT.get();
                 if (run != null && event.getLevel().isGreaterOrEqual(Level.WARN)) {

@@ -19,13 +19,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Takes clusters of one and three nodes through seeded losses, old images, clones, corruption and recoveries, with
- * power cuts between the durable steps. The nodes and commands are the product's, and {@link SiteOperator} follows
- * their advice. The verdicts:
+ * Takes clusters of one and three nodes through seeded losses, rollbacks, copies, backups and recoveries, with power
+ * cuts between the durable steps. The nodes and commands are the product's, and {@link SiteOperator} follows their
+ * advice. The verdicts:
  *
  * <ul>
- *   <li>Each acknowledged write that still exists is served, or a message has named its loss.
- *   <li>No node founds a second or an empty cluster.
+ *   <li>The product never deletes the last copy of an acknowledged write unasked.
+ *   <li>A write in the target, in the cluster's scheduled backups or on a compared node is served, or a message names
+ *       it.
+ *   <li>No copy acts for a member, and no node founds a second cluster, or an empty cluster or a new backup silently.
+ *   <li>No {@link Alarm} is raised without a cause.
  *   <li>The advice leads to a healthy cluster with a proven backup, and an ordinary recovery needs no operator.
  * </ul>
  *
@@ -39,18 +42,28 @@ class LifeSimulationTest {
 
     @Test
     void acknowledgedWritesAreServedOrNamedAsLost() throws Exception {
-        run(Seeds.take(Integer.getInteger("life.seeds", 24)));
+        run(LongStream.of(Seeds.take(Integer.getInteger("life.seeds", 24)))
+                .mapToObj(String::valueOf)
+                .toList());
     }
 
-    /** A clone of a replaced cluster, a member without its log and its list of peers, and a power cut in a join. */
     @Test
     @Hunt
     void formerlyFailingSeedsPass() throws Exception {
-        run(82631, 82743, 82803);
+        run(List.of(
+                // a clone of a replaced cluster
+                "82631:SITE_LOST,CLONE,RETENTION_PASSES,OLD_IMAGE,SITE_LOST",
+                // a member without its log and its list of peers
+                "82743:SITE_AND_SEGMENT_LOST,CLONE,CORRUPTION,FILES_LOST,SITE_LOST",
+                // a power cut in a join
+                "82803:SITE_LOST,FILES_LOST,TRIAL_RESTORE,QUORUM_LOST,VOLUME_LOST",
+                // an image with SQL pages beyond its applied index
+                "11:MEMBERS_ROLLED_BACK",
+                // a copy of an embedded node with another advertised host
+                "15:COPY_AT_SAME_ADDRESS,COPY_AT_OTHER_ADDRESS"));
     }
 
-    private void run(long... numbers) throws Exception {
-        List<String> seeds = LongStream.of(numbers).mapToObj(String::valueOf).toList();
+    private void run(List<String> seeds) throws Exception {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx1500m",
@@ -77,8 +90,9 @@ class LifeSimulationTest {
             runner.destroyForcibly().waitFor();
         }
         for (String seed : seeds) {
-            if (Files.exists(temp.resolve(seed))) {
-                System.out.println(Files.readString(temp.resolve(seed).resolve("journal")));
+            Path journal = temp.resolve(seed.replaceFirst(":.*", "")).resolve("journal");
+            if (Files.exists(journal)) {
+                System.out.println(Files.readString(journal));
             }
         }
         assertThat(runner.exitValue()).as(Files.readString(output)).isZero();
@@ -98,6 +112,7 @@ class LifeSimulationTest {
         for (int network = 0; network < Site.NETWORKS; network++) {
             for (int ordinal = 0; ordinal < Site.HOSTS; ordinal++) {
                 lines.add(Site.address(network, ordinal) + " " + Site.hostName(network, "db-" + ordinal));
+                lines.add(Site.address(network, Site.COPY) + " " + Site.copyName(network, "db-" + ordinal));
             }
         }
         return Files.write(temp.resolve("hosts"), lines);

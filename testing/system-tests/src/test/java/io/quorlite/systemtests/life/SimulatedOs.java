@@ -8,6 +8,7 @@ import static net.bytebuddy.matcher.ElementMatchers.takesNoArguments;
 
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.runtime.Node;
+import io.quorlite.sofajraft.NodeManager;
 import java.io.IOException;
 import java.lang.instrument.Instrumentation;
 import java.nio.file.Path;
@@ -17,13 +18,17 @@ import net.bytebuddy.agent.builder.AgentBuilder;
 import net.bytebuddy.asm.Advice;
 import net.bytebuddy.asm.AsmVisitorWrapper;
 import net.bytebuddy.asm.MemberSubstitution;
+import net.bytebuddy.implementation.bytecode.assign.Assigner;
 
 /**
  * A Java agent that lets many nodes share one JVM. It turns a node's process into a thread, removes the calls that act
- * on the whole process, speeds up the continuous backup, preallocates less, and reports each durable step. It changes
- * no decision.
+ * on the whole process, speeds up the backups, preallocates less, and reports each durable step. It changes no
+ * decision.
  */
 public final class SimulatedOs {
+    /** The registry of Raft nodes for a copy's threads, because SOFAJRaft's own allows one node for each member. */
+    private static final InheritableThreadLocal<Object> OWN_REGISTRY = new InheritableThreadLocal<>();
+
     private SimulatedOs() {}
 
     public static void premain(String arguments, Instrumentation jvm) {
@@ -56,6 +61,11 @@ public final class SimulatedOs {
                 jvm,
                 "node.internal.data.backup.continuous.ContinuousSettings",
                 Advice.to(Faster.class).on(namedOneOf("interval", "retention")));
+        change(jvm, "sofajraft.NodeManager", Advice.to(Registry.class).on(named("getInstance")));
+        change(
+                jvm,
+                "node.internal.data.backup.BackupTiming",
+                Advice.to(Sooner.class).on(named("timeUntilDue")));
     }
 
     private static void skip(Instrumentation jvm, String type, String method) {
@@ -78,6 +88,17 @@ public final class SimulatedOs {
     /** Takes an object, because a signature with the node's class would load that class before it is changed. */
     public static void started(Object node) {
         Objects.requireNonNull(NodeThread.CURRENT.get()).started((Node) node);
+    }
+
+    /** Lets the node that this thread starts run beside another run of the same member. */
+    static void useOwnRegistry() throws ReflectiveOperationException {
+        var constructor = NodeManager.class.getDeclaredConstructor();
+        constructor.setAccessible(true);
+        OWN_REGISTRY.set(constructor.newInstance());
+    }
+
+    public static Object registry(Object shared) {
+        return Objects.requireNonNullElse(OWN_REGISTRY.get(), shared);
     }
 
     public static void synced(Path directory) throws IOException {
@@ -114,6 +135,13 @@ public final class SimulatedOs {
         }
     }
 
+    static final class Registry {
+        @Advice.OnMethodExit
+        static void exit(@Advice.Return(readOnly = false, typing = Assigner.Typing.DYNAMIC) Object shared) {
+            shared = registry(shared);
+        }
+    }
+
     static final class Synced {
         @Advice.OnMethodExit
         static void exit(@Advice.Argument(0) Path directory) throws IOException {
@@ -125,6 +153,14 @@ public final class SimulatedOs {
         @Advice.OnMethodExit
         static void exit(@Advice.Return(readOnly = false) int bytes) {
             bytes /= 32;
+        }
+    }
+
+    /** Keeps more than a second between scheduled backups, because their names have whole seconds. */
+    static final class Sooner {
+        @Advice.OnMethodEnter
+        static void enter(@Advice.Argument(value = 0, readOnly = false) Duration every) {
+            every = every.dividedBy(4);
         }
     }
 

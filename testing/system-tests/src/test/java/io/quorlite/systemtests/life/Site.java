@@ -14,13 +14,15 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The hosts and the backup target of one simulated cluster, with images of their disks and power cuts. */
+/** The hosts and the backup shares of one simulated cluster, with images of their disks and power cuts. */
 final class Site implements AutoCloseable {
     /** The site of a life's thread, and of all threads that its nodes start. */
     static final InheritableThreadLocal<Site> CURRENT = new InheritableThreadLocal<>();
@@ -28,26 +30,44 @@ final class Site implements AutoCloseable {
     static final int NETWORKS = 250;
     static final int HOSTS = 4;
 
+    /** The ordinal of the address at which a copy of a host runs. */
+    static final int COPY = HOSTS;
+
     final int network;
     final Path root;
     final Path disks;
     final Path target;
+
+    /** The directory of the scheduled and manual backup files. */
+    final Path backups;
+
+    final boolean continuous;
+    final boolean scheduled;
     final List<SiteHost> hosts;
     final SiteHost spare;
 
     /** The settings of the deployment. Replicas get them at each start. */
     final Map<String, String> settings = new ConcurrentHashMap<>();
 
+    /** The warnings that the nodes have logged, and the errors with which they have exited. */
+    final Queue<String> warnings = new ConcurrentLinkedQueue<>();
+
     private final PrintWriter journal;
     private int images; // guarded by this, as are the following fields
     private int stepsUntilCut;
     private @Nullable Path cut;
 
-    Site(Path root, int network, int size, boolean replicas) throws IOException {
+    /** Creates the kind of site that a seed stands for. Any 40 consecutive seeds cover all kinds. */
+    Site(Path root, int network, long seed) throws IOException {
+        int size = seed % 4 == 3 ? 3 : 1;
+        boolean replicas = (seed + seed / 4) % 2 == 0;
+        continuous = seed % 5 != 2;
+        scheduled = seed % 5 == 2 || seed % 5 == 4;
         this.root = root;
         this.network = network;
         disks = root.resolve("disks");
         target = Files.createDirectories(disks.resolve("target"));
+        backups = Files.createDirectories(disks.resolve("backups"));
         journal = new PrintWriter(Files.newBufferedWriter(root.resolve("journal")), true);
         hosts = IntStream.range(0, size)
                 .mapToObj(ordinal -> new SiteHost(this, ordinal, replicas))
@@ -62,6 +82,40 @@ final class Site implements AutoCloseable {
 
     static String hostName(int network, String name) {
         return name + ".site" + network + ".test";
+    }
+
+    /** Returns a host's name in the domain of a copied deployment. */
+    static String copyName(int network, String name) {
+        return name + ".copy" + network + ".test";
+    }
+
+    SiteHost first() {
+        return hosts.get(0);
+    }
+
+    List<SiteHost> allBut(SiteHost host) {
+        return hosts.stream().filter(one -> one != host).toList();
+    }
+
+    /** Deletes the volumes of all stopped hosts but one. */
+    void resetAllBut(SiteHost kept) throws IOException {
+        for (SiteHost other : allBut(kept)) {
+            FileTrees.delete(other.volume);
+        }
+    }
+
+    /** Leaves an empty mount point at the target's path. */
+    void unmountTarget() throws IOException {
+        Files.move(target, root.resolve("unmounted"));
+        Files.createDirectories(target);
+        note("the target is unmounted");
+    }
+
+    /** Brings the target back, which hides everything that was written to the mount point. */
+    synchronized void mountTarget() throws IOException {
+        Files.move(target, root.resolve("mount-point-" + images++));
+        Files.move(root.resolve("unmounted"), target);
+        note("the target is mounted");
     }
 
     SiteHost hostOf(Path data) {

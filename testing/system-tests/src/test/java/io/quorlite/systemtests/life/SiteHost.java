@@ -1,5 +1,7 @@
 package io.quorlite.systemtests.life;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.quorlite.agent.cli.CommandLines;
 import io.quorlite.node.QuorliteNode;
 import io.quorlite.node.internal.host.config.DataFolder;
@@ -9,6 +11,7 @@ import io.quorlite.node.internal.setup.StartIntent;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -24,24 +27,65 @@ final class SiteHost {
     final Path data;
     final boolean replica;
     private final Site site;
+    private final String hostName;
     private @Nullable NodeThread run;
 
     record Reply(int exitCode, String text) {}
 
     SiteHost(Site site, int ordinal, boolean replica) {
+        this(site, "db-" + ordinal, "db-" + ordinal, Site.hostName(site.network, "db-" + ordinal), ordinal, replica);
+    }
+
+    private SiteHost(Site site, String name, String disk, String hostName, int ordinal, boolean replica) {
         this.site = site;
+        this.name = name;
+        this.hostName = hostName;
         this.replica = replica;
-        name = "db-" + ordinal;
         address = Site.address(site.network, ordinal);
-        volume = site.disks.resolve(name);
+        volume = site.disks.resolve(disk);
         data = volume.resolve("data");
+    }
+
+    /**
+     * Boots a further host from the current state of this host's volume, and returns that host without starting it.
+     *
+     * @param moved whether the copy advertises its own address; otherwise it only listens there
+     */
+    SiteHost copy(boolean moved) throws IOException {
+        SiteHost copy = new SiteHost(
+                site, name, "copy", moved ? Site.copyName(site.network, name) : hostName, Site.COPY, replica);
+        site.boot(copy, site.image());
+        if (!replica && moved) {
+            assertThat(copy.command("recover set-addresses " + name + "=" + copy.address)
+                            .exitCode())
+                    .isZero();
+        } else if (!replica) {
+            Path config = copy.data.resolve("config.yaml");
+            Files.writeString(config, Files.readString(config).replace(address + ":", copy.address + ":"));
+        }
+        return copy;
     }
 
     NodeThread start() {
         if (run == null || !run.isAlive()) {
-            run = new NodeThread(name, replica ? out -> runApplication() : this::runAgent);
+            run = new NodeThread(volume.getFileName().toString(), this::runNode);
         }
         return run;
+    }
+
+    /** Starts an application that still has the {@code init()} of its first deployment. */
+    NodeThread startWithInit(Map<String, String> settings) {
+        run = new NodeThread(
+                name,
+                out -> runApplication(QuorliteNode.builder(data).name(name).init(), settings));
+        return run;
+    }
+
+    private int runNode(PrintWriter out) throws Exception {
+        if (address.equals(Site.address(site.network, Site.COPY))) {
+            SimulatedOs.useOwnRegistry();
+        }
+        return replica ? runReplica() : runAgent(out);
     }
 
     /** Runs the check of {@code node-agent start}, and then the node. */
@@ -50,13 +94,15 @@ final class SiteHost {
         return execute("run", out);
     }
 
-    private int runApplication() throws Exception {
-        QuorliteNode.Builder builder = QuorliteNode.builder(data)
-                .advertise(Site.hostName(site.network, name))
-                .set("listen.peer", address + ":2380")
-                .set("listen.admin", address + ":2382")
-                .replicas(site.hosts.size(), "the shared secret of the simulated replicas");
-        site.settings.forEach(builder::set);
+    private int runReplica() throws Exception {
+        return runApplication(
+                QuorliteNode.builder(data).replicas(site.hosts.size(), "the shared secret of the simulated replicas"),
+                site.settings);
+    }
+
+    private int runApplication(QuorliteNode.Builder builder, Map<String, String> settings) throws Exception {
+        builder.advertise(hostName).set("listen.peer", address + ":2380").set("listen.admin", address + ":2382");
+        settings.forEach(builder::set);
         try (QuorliteNode node = builder.start()) {
             node.terminated().get();
         }
@@ -104,7 +150,7 @@ final class SiteHost {
     Reply command(String line) {
         StringWriter text = new StringWriter();
         Reply reply = new Reply(execute(line, new PrintWriter(text, true)), text.toString());
-        site.note(name + "$ " + line + "\n" + reply.text + "exit code " + reply.exitCode);
+        site.note(volume.getFileName() + "$ " + line + "\n" + reply.text + "exit code " + reply.exitCode);
         return reply;
     }
 

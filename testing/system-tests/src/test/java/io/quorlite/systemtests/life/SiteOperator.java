@@ -2,7 +2,6 @@ package io.quorlite.systemtests.life;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.internal.support.FileTrees;
 import io.quorlite.node.internal.data.backup.continuous.ContinuousStatus;
@@ -13,12 +12,13 @@ import java.nio.file.Files;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -30,6 +30,8 @@ import org.jspecify.annotations.Nullable;
  * interrupted recovery, and never removes a setting. Not thread-safe.
  */
 final class SiteOperator {
+    static final String FORCE_SINGLE = "recover force-single --i-accept-data-loss";
+
     private static final Duration LIMIT = Duration.ofMinutes(3);
 
     /** How long a node may try to reach a quorum before the operator intervenes. */
@@ -41,15 +43,32 @@ final class SiteOperator {
     /** The output of the salvages since the latest verdict. */
     String salvages = "";
 
+    final RestoreDialogs restores;
+
+    private final SiteClient client;
     private final Site site;
+    private final StoredWrites stored;
     private final WriteLedger ledger;
     private final Random random;
     private int polls;
 
-    SiteOperator(Site site, WriteLedger ledger, Random random) {
-        this.site = site;
-        this.ledger = ledger;
+    SiteOperator(SiteClient client, Random random) {
+        this.client = client;
+        site = client.site();
+        ledger = client.ledger();
+        stored = client.stored();
         this.random = random;
+        restores = new RestoreDialogs(site, ledger, stored, random);
+    }
+
+    /** Heals the site across a write, because a node from an image has the image's backup status until it uploads. */
+    void healAndWrite() throws Exception {
+        client.await("a write after the recovery", Duration.ofMinutes(2), () -> {
+            heal();
+            ledger.write(SiteClient.node(site.first()).store());
+            return true;
+        });
+        heal();
     }
 
     /** Acts until all nodes serve as voters of one cluster, and the backup is up to date. */
@@ -101,7 +120,7 @@ final class SiteOperator {
         List<Node> nodes = site.hosts.stream()
                 .map(SiteHost::node)
                 .filter(node -> node != null
-                        && isUploaded(node)
+                        && (!site.continuous || isUploaded(node))
                         && node.store().members().stream()
                                         .filter(member -> !member.learner())
                                         .count()
@@ -150,6 +169,11 @@ final class SiteOperator {
     }
 
     private boolean afterExit(SiteHost host, String message, @Nullable SiteHost member) throws Exception {
+        site.warnings.add(message);
+        if (message.contains("the cluster has lost committed writes")) {
+            chooseHistory(host, message, member);
+            return true;
+        }
         if (member == null
                 && !find("SALVAGE|recover |restore |No node found", message).isEmpty()
                 && site.hosts.stream().anyMatch(one -> one.node() != null || isStarting(one))) {
@@ -168,11 +192,25 @@ final class SiteOperator {
             salvage(host);
         } else if (member == null
                 && !find("(node-agent|quorlite) restore", message).isEmpty()) {
-            restoreStopped(host, site.target.toString(), null);
+            restores.restoreStopped(host, site.target.toString(), null);
         } else {
             Thread.sleep(1_000); // the supervisor restarts the node
         }
         return true;
+    }
+
+    /** Keeps either the writes of a member that has stopped after another's rollback, or the cluster's. */
+    private void chooseHistory(SiteHost host, String message, @Nullable SiteHost member) throws Exception {
+        site.note(host.name + " has exited: " + message);
+        host.stop();
+        if (member != null && random.nextBoolean()) {
+            ledger.disksLost(site.allBut(host));
+            replace(host, member);
+        } else {
+            SiteHost.stopAll(site.hosts);
+            ledger.disksLost(List.of(host));
+            forceSingleOn(host);
+        }
     }
 
     private static boolean isStarting(SiteHost host) {
@@ -188,7 +226,7 @@ final class SiteOperator {
         if (site.hosts.stream().anyMatch(one -> Files.exists(one.data.resolve("config.yaml")))) {
             return false;
         }
-        restoreStopped(host, site.target.toString(), null);
+        restores.restoreStopped(host, site.target.toString(), null);
         return true;
     }
 
@@ -219,7 +257,7 @@ final class SiteOperator {
             return true;
         }
         for (MatchResult advice : find("To bring that data back: node-agent (restore .*? --other-cluster)", status)) {
-            restoreRunning(host, advice.group(1), Set.of());
+            restores.restoreRunning(host, advice.group(1), Set.of());
             return true;
         }
 
@@ -233,30 +271,59 @@ final class SiteOperator {
             return false;
         }
         SiteHost.stopAll(site.hosts);
-        Reply reply = survivor.command("recover force-single --i-accept-data-loss");
-        if (reply.exitCode() == 0) {
-            resetAllBut(survivor);
-        }
+        forceSingleOn(survivor);
         return true;
     }
 
-    private void resetAllBut(SiteHost kept) throws IOException {
-        for (SiteHost other : site.hosts) {
-            if (other != kept) {
-                FileTrees.delete(other.volume);
-            }
+    private void forceSingleOn(SiteHost survivor) throws IOException {
+        if (survivor.command(FORCE_SINGLE).exitCode() == 0) {
+            site.resetAllBut(survivor);
         }
     }
 
+    /**
+     * Stops all nodes, and forces a new cluster on the node that the comparison accepts, beginning with {@code tried}.
+     * Returns the owed writes that the compared nodes have applied.
+     */
+    Set<String> forceBestNode(SiteHost tried) throws Exception {
+        SiteHost.stopAll(site.hosts);
+        List<SiteHost> compared = new ArrayList<>(site.hosts);
+        SiteHost chosen = tried;
+        for (int attempt = 0; attempt < 2 * site.hosts.size(); attempt++) {
+            Set<String> applied = new TreeSet<>();
+            StringBuilder command = new StringBuilder(FORCE_SINGLE);
+            for (SiteHost host : compared) {
+                applied.addAll(stored.appliedOn(host));
+                command.append(host == chosen ? "" : " --compare " + host.data);
+            }
+            ledger.disksLost(compared);
+            Reply reply = chosen.command(command.toString());
+            if (reply.exitCode() == 0) {
+                site.resetAllBut(chosen);
+                applied.retainAll(ledger.owed);
+                return applied;
+            }
+            for (SiteHost other : site.allBut(chosen)) {
+                if (reply.text().contains("Recover on " + other.name + " instead")) {
+                    chosen = other;
+                } else if (!find("(?s)Refused: " + other.name + ".*leave the other node out", reply.text())
+                        .isEmpty()) {
+                    compared.remove(other);
+                }
+            }
+        }
+        throw new AssertionError("following the advice of force-single has not led to a node");
+    }
+
     /** Runs the command even if a replica advises its environment variable, which one JVM cannot set per node. */
-    private void salvage(SiteHost host) throws Exception {
+    void salvage(SiteHost host) throws Exception {
         SiteHost.stopAll(site.hosts);
         Reply reply = host.command("recover salvage --i-accept-data-loss");
         salvages += reply.text();
         if (reply.exitCode() == 0) {
-            resetAllBut(host);
+            site.resetAllBut(host);
         } else if (reply.text().contains("restore")) {
-            restoreStopped(host, site.target.toString(), null);
+            restores.restoreStopped(host, site.target.toString(), null);
         }
     }
 
@@ -268,91 +335,15 @@ final class SiteOperator {
         }
         MatchResult choice = choices.get(random.nextInt(choices.size()));
         site.note("the operator follows: " + choice.group());
-        Set<String> chosen = ledger.inTimeline(choice.group(4));
-        ledger.named(ledger.inTimelinesOf(message), chosen);
+        Set<String> chosen = stored.inTimeline(choice.group(4));
+        ledger.named(stored.inTimelinesOf(message), chosen);
         ledger.named(choice.group(1) == null ? Set.of() : chosen, Set.of());
         SiteHost.stopAll(site.hosts);
         site.settings.put(choice.group(2), choice.group(3));
         return true;
     }
 
-    /**
-     * Makes {@code host} the first node of a restored cluster.
-     *
-     * @param wanted the writes of an earlier state that {@code source} selects; null for the latest state
-     */
-    void restoreStopped(SiteHost host, String source, @Nullable Set<String> wanted) throws Exception {
-        SiteHost.stopAll(site.hosts);
-
-        resetAllBut(host);
-        restore(
-                host,
-                "restore " + source + (Files.exists(host.data.resolve("config.yaml")) ? "" : host.identity()),
-                wanted);
-    }
-
-    /** Runs a restore, whose preview names the loss of the running cluster's writes other than {@code wanted}. */
-    void restoreRunning(SiteHost host, String command, Set<String> wanted) throws Exception {
-        Datastore store = Objects.requireNonNull(host.node()).store();
-        Set<String> replaced = WriteLedger.servedBy(store);
-        long revision = store.revision();
-        if (restore(host, command, wanted).exitCode() == 0) {
-            assertThat(store.revision()).as("the revision after a restore").isGreaterThan(revision);
-        }
-        if (store.revision() > revision) {
-            ledger.named(replaced, wanted);
-        }
-    }
-
-    private Reply restore(SiteHost host, String command, @Nullable Set<String> wanted) throws IOException {
-        Set<String> kept = wanted == null ? Set.of() : wanted;
-        Map<String, Set<String>> before = ledger.byTimeline();
-        Reply reply = confirm(host, command + " --yes");
-        String timeline = "";
-        if (reply.exitCode() != 0 && reply.text().contains("--timeline") && !command.contains("--to-")) {
-            List<MatchResult> offered = find("--timeline (\\d+)", reply.text());
-            offered = offered.isEmpty() ? find("timeline (\\d+)", reply.text()) : offered;
-            String number = offered.get(random.nextInt(offered.size())).group(1);
-            kept = ledger.inTimeline(number);
-            timeline = "--timeline " + number + " ";
-            reply = confirm(host, command + " --yes " + timeline);
-        }
-        for (MatchResult point : find("To restore that point, use (--to-time \".*?\")", reply.text())) {
-            kept = Set.of();
-            reply = confirm(host, command + " --yes " + timeline + point.group(1));
-        }
-        for (MatchResult loss : find("The restore drops .*? timeline (\\d+)", reply.text())) {
-            ledger.named(before.getOrDefault(loss.group(1), Set.of()), kept);
-        }
-        return reply;
-    }
-
-    /** Runs a restore, and overrides the claim of an earlier one, whose host the operator has stopped. */
-    private static Reply confirm(SiteHost host, String command) throws IOException {
-        Reply reply = host.command(command);
-        return reply.text().contains("has already restored") ? host.command(command + " --others-running") : reply;
-    }
-
-    /** Runs one of the commands with which {@code status} offers to end a conflict between timelines. */
-    void decide(SiteHost host) throws Exception {
-        String status = host.command("status").text();
-        List<MatchResult> choices =
-                find("(?m)node-agent (restore .* --timeline (\\d+).*|config set .*continues=.*)$", status);
-        if (choices.isEmpty()) {
-            return;
-        }
-        MatchResult choice = choices.get(random.nextInt(choices.size()));
-        if (choice.group(2) != null) {
-            restoreRunning(host, choice.group(1), ledger.inTimeline(choice.group(2)));
-        } else {
-            ledger.named(
-                    ledger.inTimelinesOf(status),
-                    WriteLedger.servedBy(Objects.requireNonNull(host.node()).store()));
-            host.command(choice.group(1));
-        }
-    }
-
-    private static List<MatchResult> find(String pattern, String text) {
+    static List<MatchResult> find(String pattern, String text) {
         return Pattern.compile(pattern).matcher(text).results().toList();
     }
 }

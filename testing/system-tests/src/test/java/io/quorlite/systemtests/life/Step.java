@@ -1,0 +1,96 @@
+package io.quorlite.systemtests.life;
+
+import static io.quorlite.systemtests.life.Alarm.COPY_OR_ROLLBACK;
+import static io.quorlite.systemtests.life.Alarm.FORK;
+import static io.quorlite.systemtests.life.Alarm.LOST_BACKUP;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** A fault or an operation in a cluster's life. */
+enum Step {
+    POWER_CUT,
+    FILES_LOST(FORK),
+    DATA_LOST,
+    VOLUME_LOST,
+    QUORUM_LOST(FORK),
+    SITE_LOST,
+    SITE_AND_SEGMENT_LOST,
+    CORRUPTION(FORK),
+    LEFTOVER_INIT,
+    OLD_IMAGE(COPY_OR_ROLLBACK, FORK),
+    MEMBERS_ROLLED_BACK(COPY_OR_ROLLBACK, FORK),
+    CLONE(COPY_OR_ROLLBACK, FORK),
+    COPY_AT_SAME_ADDRESS(COPY_OR_ROLLBACK, FORK),
+    COPY_AT_OTHER_ADDRESS(COPY_OR_ROLLBACK, FORK),
+    STAGING_COPY,
+    TRIAL_RESTORE(FORK),
+    RESTORE_TO_REVISION,
+    RESTORE_OF_FILE(FORK),
+    FILE_ON_FRESH_HOST,
+    RESTORE_ON_TWO_HOSTS,
+    FORCE_SINGLE_ON_TWO_HOSTS(FORK),
+    LOSSY_SALVAGE(FORK),
+    RETENTION_PASSES,
+    BACKUP_FILE,
+    BACKUP_PRUNE,
+    TARGET_VANISHES(LOST_BACKUP),
+    FOUNDER_WITHOUT_TARGET(LOST_BACKUP, FORK);
+
+    private final Alarm[] alarms;
+
+    Step(Alarm... alarms) {
+        this.alarms = alarms;
+    }
+
+    /** Returns the steps that can happen at a site, each as often as its weight says. */
+    static List<Step> choicesAt(Site site) {
+        return Stream.of(values())
+                .flatMap(step -> Collections.nCopies(step.weightAt(site), step).stream())
+                .toList();
+    }
+
+    /** Favours the steps that need peers or scheduled backups, because only a minority of the sites have those. */
+    private int weightAt(Site site) {
+        boolean peers = site.hosts.size() > 1;
+        boolean replicas = site.first().replica;
+        return switch (this) {
+            case POWER_CUT, OLD_IMAGE, CLONE, STAGING_COPY, BACKUP_FILE -> 1;
+            case FILES_LOST,
+                    CORRUPTION,
+                    SITE_LOST,
+                    SITE_AND_SEGMENT_LOST,
+                    TRIAL_RESTORE,
+                    RESTORE_TO_REVISION,
+                    RESTORE_OF_FILE,
+                    RESTORE_ON_TWO_HOSTS,
+                    LOSSY_SALVAGE,
+                    RETENTION_PASSES,
+                    TARGET_VANISHES -> site.continuous ? 1 : 0;
+            case DATA_LOST, VOLUME_LOST, QUORUM_LOST, LEFTOVER_INIT -> site.continuous || peers ? 1 : 0;
+            case MEMBERS_ROLLED_BACK -> peers ? 8 : 0;
+            case COPY_AT_SAME_ADDRESS -> peers ? 2 : 1;
+            case COPY_AT_OTHER_ADDRESS -> peers ? 4 : 1;
+            case FILE_ON_FRESH_HOST -> replicas ? 0 : 1;
+            case FORCE_SINGLE_ON_TWO_HOSTS -> peers && !replicas ? 1 : 0;
+            case FOUNDER_WITHOUT_TARGET -> site.continuous && replicas ? 1 : 0;
+            case BACKUP_PRUNE -> site.scheduled ? 3 : 0;
+        };
+    }
+
+    /** Returns the alarms that the product may raise from this step on. */
+    List<Alarm> alarms() {
+        return List.of(alarms);
+    }
+
+    /** Returns whether the site must recover from this step without an operator, and without a fork. */
+    boolean isOrdinaryAt(Site site) {
+        return switch (this) {
+            case POWER_CUT, STAGING_COPY, BACKUP_FILE, BACKUP_PRUNE, TARGET_VANISHES -> true;
+            case SITE_LOST, VOLUME_LOST -> site.first().replica;
+            case COPY_AT_SAME_ADDRESS, COPY_AT_OTHER_ADDRESS -> site.hosts.size() > 1;
+            default -> false;
+        };
+    }
+}
