@@ -209,7 +209,8 @@ final class SiteOperator {
         } else {
             SiteHost.stopAll(site.hosts);
             ledger.disksLost(List.of(host));
-            forceSingleOn(host);
+            site.resetAllBut(host); // first, because a power cut would restart them as a quorum of the old cluster
+            host.command(FORCE_SINGLE);
         }
     }
 
@@ -271,14 +272,10 @@ final class SiteOperator {
             return false;
         }
         SiteHost.stopAll(site.hosts);
-        forceSingleOn(survivor);
-        return true;
-    }
-
-    private void forceSingleOn(SiteHost survivor) throws IOException {
         if (survivor.command(FORCE_SINGLE).exitCode() == 0) {
             site.resetAllBut(survivor);
         }
+        return true;
     }
 
     /**

@@ -64,8 +64,8 @@ final class WriteLedger {
                 .get()
                 .kvs()
                 .forEach(one -> served.add(new String(one.key().unsafeArray(), StandardCharsets.UTF_8)));
-        if (store.databases().names().contains("app")) {
-            try (Connection connection = store.databases().dataSource("app").getConnection();
+        for (String name : store.databases().names()) { // a salvage may have renamed the database
+            try (Connection connection = store.databases().dataSource(name).getConnection();
                     Statement sql = connection.createStatement();
                     ResultSet rows = sql.executeQuery("SELECT v FROM t")) {
                 while (rows.next()) {
