@@ -18,6 +18,7 @@ import io.quorlite.internal.raft.log.SegmentedLogStorage;
 import io.quorlite.internal.raft.log.VoteStore;
 import io.quorlite.internal.raft.membership.AppliedHistory;
 import io.quorlite.internal.raft.membership.Incarnations;
+import io.quorlite.internal.raft.membership.LeaderRuns;
 import io.quorlite.internal.raft.membership.LeaderFailureDetector;
 import io.quorlite.internal.raft.membership.MemberChanges;
 import io.quorlite.internal.raft.membership.MemberRegistry;
@@ -92,7 +93,7 @@ final class RaftMember {
     private static final AtomicLong NEXT_LOCAL_GROUP_SUFFIX = new AtomicLong();
 
     /** The components that only a member with peer networking has. */
-    record Network(PeerTransport transport, Incarnations incarnations, PeerRuns runs) {}
+    record Network(PeerTransport transport, Incarnations incarnations, PeerRuns runs, LeaderRuns leaders) {}
 
     private final RaftConfig config;
     private final Replica replica;
@@ -249,6 +250,7 @@ final class RaftMember {
                 runId,
                 engine,
                 history,
+                network == null ? null : network.leaders(),
                 snapshots,
                 proposals);
         options.setFsm(stateMachine);
@@ -392,6 +394,9 @@ final class RaftMember {
     /** Returns whether SOFAJRaft may handle a peer's request. A full disk or log ring does not reject heartbeats. */
     private boolean admits(Message request) {
         if (failed() || (leadershipLoop != null && leadershipLoop.isFenced()) || !history.admits(request)) {
+            return false;
+        }
+        if (network != null && !history.admitsLeader(request, network.leaders())) {
             return false;
         }
         boolean hasEntries = request instanceof AppendEntriesRequest append && append.getEntriesCount() > 0;

@@ -1,6 +1,7 @@
 package io.quorlite.internal.raft;
 
 import io.quorlite.internal.membership.roles.Candidacy;
+import io.quorlite.internal.raft.history.HistoryFile;
 import io.quorlite.internal.raft.history.RunEntry;
 import io.quorlite.internal.raft.jraft.PeerIds;
 import io.quorlite.internal.raft.log.LogOptions;
@@ -9,6 +10,7 @@ import io.quorlite.internal.raft.log.SyncedEnd;
 import io.quorlite.internal.raft.log.VoteStore;
 import io.quorlite.internal.raft.membership.AppliedHistory;
 import io.quorlite.internal.raft.membership.Incarnations;
+import io.quorlite.internal.raft.membership.LeaderRuns;
 import io.quorlite.internal.raft.membership.MemberRegistry;
 import io.quorlite.internal.raft.membership.PeerRuns;
 import io.quorlite.internal.raft.snapshot.SnapshotRecord;
@@ -189,8 +191,9 @@ public final class RaftReplication implements Replication {
                         registry,
                         failures,
                         runs);
+                LeaderRuns leaders = new LeaderRuns(runId, new HistoryFile(config.directory(), segments).read(), registry);
                 network = new RaftMember.Network(
-                        environment.transports().create(transportConfig, book, incarnations), incarnations, runs);
+                        environment.transports().create(transportConfig, book, leaders.addedTo(incarnations)), incarnations, runs, leaders);
                 statuses.serve(network.transport());
             }
             RaftMember starting = new RaftMember(

@@ -6,6 +6,7 @@ import io.quorlite.internal.raft.jraft.CommitNotifier;
 import io.quorlite.internal.raft.jraft.EngineNode;
 import io.quorlite.internal.raft.jraft.PeerIds;
 import io.quorlite.internal.raft.membership.AppliedHistory;
+import io.quorlite.internal.raft.membership.LeaderRuns;
 import io.quorlite.internal.raft.membership.MemberRegistry;
 import io.quorlite.internal.raft.membership.Membership;
 import io.quorlite.internal.raft.snapshot.SnapshotStore;
@@ -67,6 +68,7 @@ final class ReplicaStateMachine implements StateMachine {
     private final long runId;
     private final EngineNode engine;
     private final AppliedHistory history;
+    private final @Nullable LeaderRuns leaders; // null without peer networking
     private final Snapshots snapshots;
     private final Proposals proposals;
 
@@ -90,6 +92,7 @@ final class ReplicaStateMachine implements StateMachine {
             long runId,
             EngineNode engine,
             AppliedHistory history,
+            @Nullable LeaderRuns leaders,
             Snapshots snapshots,
             Proposals proposals) {
         this.replica = replica;
@@ -104,6 +107,7 @@ final class ReplicaStateMachine implements StateMachine {
         this.runId = runId;
         this.engine = engine;
         this.history = history;
+        this.leaders = leaders;
         this.snapshots = snapshots;
         this.proposals = proposals;
         if (store.lastIndex() == 0) { // otherwise SOFAJRaft begins with onSnapshotLoad
@@ -149,8 +153,11 @@ final class ReplicaStateMachine implements StateMachine {
         if (MemberRegistry.isEntry(data)) {
             // Apply a member registry entry even if the database is already past its index: the database may come from
             // another member's snapshot, and our registry may still lack the change.
-            if (RunEntry.runIdIn(ByteBuffer.wrap(data)) == 0) {
+            long leaderRun = RunEntry.runIdIn(ByteBuffer.wrap(data));
+            if (leaderRun == 0) {
                 membership.applyEntry(data);
+            } else if (leaders != null) {
+                leaders.record(entries.getTerm(), leaderRun);
             }
             data = new byte[0]; // the replica sees an empty entry
         }

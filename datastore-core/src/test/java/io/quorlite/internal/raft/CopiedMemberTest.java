@@ -179,4 +179,37 @@ class CopiedMemberTest {
         trio.write(3, "later");
         assertThat(trio.replica(3).applied()).anyMatch(text -> text.startsWith("acknowledged"));
     }
+
+    @Test
+    void memberStopsIfARolledBackQuorumHasRepeatedItsTerm() throws Exception {
+        trio.stop(2);
+        trio.stop(1);
+        for (String name : List.of("raft2", "db2")) {
+            Directories.copy(directory.resolve(name), image.resolve(name));
+        }
+        trio.startAll().write(1, "acknowledged");
+        for (int id = 1; id <= 3; id++) {
+            trio.stop(id);
+        }
+        trio.wipe(2);
+        trio.wipe(3);
+        for (String name : List.of("raft2", "db2", "raft3", "db3")) {
+            Directories.copy(image.resolve(name), directory.resolve(name));
+        }
+        trio.start(2);
+        trio.start(3);
+        for (int i = 0; i < 5; i++) {
+            trio.write(2, "after the rollback " + i);
+        }
+
+        try {
+            trio.start(1);
+        } catch (IOException stoppedWhileStarting) {
+            assertThat(stoppedWhileStarting).hasStackTraceContaining("has lost committed writes");
+        }
+
+        Polling.await("member 1 stops", () -> trio.replica(1).fatal != null);
+        assertThat(trio.replica(1).fatal).hasMessageContaining("has lost committed writes");
+        trio.replica(1).fatal = null;
+    }
 }

@@ -94,9 +94,30 @@ public final class AppliedHistory {
         if (!conflicts || leaderTerm < Math.max(own.term(), currentTerm.getAsLong())) {
             return true; // a deposed leader may lack committed entries
         }
-        HistoryConflictException conflict = new HistoryConflictException(
-                "the cluster has lost committed writes: this member has applied entry " + own.index() + " of term "
-                        + own.term() + ", but the leader has entry " + index + " of term " + term + ADVICE);
+        return stop("this member has applied entry " + own.index() + " of term " + own.term()
+                + ", but the leader has entry " + index + " of term " + term);
+    }
+
+    /** Returns whether a request's leader has the same run as this member for each term. If not, stops this member. */
+    public boolean admitsLeader(Message request, LeaderRuns runs) {
+        if (request instanceof AppendEntriesRequest append) {
+            return admitsLeader(append.getServerId(), append.getTerm(), runs);
+        }
+        return !(request instanceof InstallSnapshotRequest install)
+                || admitsLeader(install.getServerId(), install.getTerm(), runs);
+    }
+
+    private boolean admitsLeader(String serverId, long leaderTerm, LeaderRuns runs) {
+        long repeated = runs.repeatedTerm(serverId, leaderTerm);
+        return repeated == 0
+                || leaderTerm < currentTerm.getAsLong()
+                || stop("term " + repeated + " has had two leaders, and this member has followed the other one");
+    }
+
+    /** Stops this member permanently, and returns false. */
+    private boolean stop(String evidence) {
+        HistoryConflictException conflict =
+                new HistoryConflictException("the cluster has lost committed writes: " + evidence + ADVICE);
         try {
             DurableFile.replace(directory.resolve(MARKER), conflict.getMessage() + "\n");
         } catch (IOException e) {
