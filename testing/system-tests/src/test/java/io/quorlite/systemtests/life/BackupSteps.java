@@ -61,9 +61,9 @@ final class BackupSteps extends Steps {
         site.unmountTarget();
         site.hosts.forEach(SiteHost::start);
         client.await("a warning about the empty mount point", SiteClient.LIMIT, () -> {
-            String key = client.write(first);
+            String value = client.write(first);
             var unused =
-                    client.eventually(Duration.ofSeconds(5), () -> isBackupFailing() || client.isBackedUp(first, key));
+                    client.eventually(Duration.ofSeconds(5), () -> isBackupFailing() || client.isBackedUp(first, value));
             assertThat(site.target.resolve("continuous.json"))
                     .as("a new backup in an empty mount point")
                     .doesNotExist();

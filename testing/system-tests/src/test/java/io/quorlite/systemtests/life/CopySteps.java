@@ -39,11 +39,11 @@ final class CopySteps extends Steps {
     private void writeOnBoth(SiteHost original, SiteHost copy) throws Exception {
         copy.start();
         for (int round = random.nextInt(2); round < 2; round++) {
-            String key = client.write(copy);
+            String value = client.write(copy);
             if (random.nextBoolean()) {
                 client.write(original);
             }
-            var unused = client.eventually(COPY_RUNS, () -> client.isBackedUp(copy, key));
+            var unused = client.eventually(COPY_RUNS, () -> client.isBackedUp(copy, value));
         }
     }
 
@@ -83,12 +83,12 @@ final class CopySteps extends Steps {
                 .isZero();
         assertThat(client.served(site.spare)).as("the data of a staging copy").isEqualTo(served);
         Set<String> owed = Set.copyOf(ledger.owed);
-        String key = client.write(site.spare);
+        String value = client.write(site.spare);
         ledger.owed.retainAll(owed);
         client.writeAndBackUp(first);
         discardSpare();
         for (Set<String> backedUp : List.of(stored.inTimelines(), stored.inBackupFiles(name -> true))) {
-            assertThat(backedUp).as("the backups after a staging copy has run").doesNotContain(key);
+            assertThat(backedUp).as("the backups after a staging copy has run").doesNotContain(value);
         }
     }
 

@@ -59,6 +59,15 @@ class LifeSimulationTest {
                 "82803:SITE_LOST,FILES_LOST,TRIAL_RESTORE,QUORUM_LOST,VOLUME_LOST",
                 // an image with SQL pages beyond its applied index
                 "11:MEMBERS_ROLLED_BACK",
+                // a rolled-back quorum that repeats a term
+                "1019:MEMBERS_ROLLED_BACK",
+                "1011:MEMBERS_ROLLED_BACK,MEMBERS_ROLLED_BACK,MEMBERS_ROLLED_BACK",
+                // a salvage that renames the database, and one that leaves a lost key's name in the backup
+                "850869:LEFTOVER_INIT,CORRUPTION",
+                "845754:RETENTION_PASSES,SITE_LOST,LOSSY_SALVAGE,SITE_LOST",
+                // a power cut in force-single, and the restore of a timeline that a copy has also written
+                "850867:COPY_AT_OTHER_ADDRESS,OLD_IMAGE,QUORUM_LOST,MEMBERS_ROLLED_BACK,MEMBERS_ROLLED_BACK",
+                "845753:RESTORE_TO_REVISION,SITE_LOST,RESTORE_TO_REVISION,SITE_LOST,COPY_AT_SAME_ADDRESS",
                 // a copy of an embedded node with another advertised host
                 "15:COPY_AT_SAME_ADDRESS,COPY_AT_OTHER_ADDRESS"));
     }

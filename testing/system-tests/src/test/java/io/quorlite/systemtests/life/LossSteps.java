@@ -67,7 +67,7 @@ final class LossSteps extends Steps {
 
     /** Corrupts every copy of an uploaded value on the only surviving host, and salvages the rest. */
     void salvageWithLoss(SiteHost host) throws Exception {
-        String value = WriteLedger.valueOf(client.write(host));
+        String value = client.write(host);
         client.writeAndBackUp(host);
         SiteHost.stopAll(site.hosts);
         site.resetAllBut(host);

@@ -61,6 +61,7 @@ record RestoreDialogs(Site site, WriteLedger ledger, StoredWrites stored, Random
             kept = Set.of();
             reply = confirm(host, command + " --yes " + timeline + point.group(1));
         }
+        site.warnings.add(reply.text());
         for (MatchResult loss : find("The restore drops .*? timeline (\\d+)", reply.text())) {
             ledger.named(before.getOrDefault(loss.group(1), Set.of()), kept);
         }

@@ -49,7 +49,7 @@ final class Site implements AutoCloseable {
     /** The settings of the deployment. Replicas get them at each start. */
     final Map<String, String> settings = new ConcurrentHashMap<>();
 
-    /** The warnings that the nodes have logged, and the errors with which they have exited. */
+    /** The warnings that the nodes have logged, the errors with which they have exited, and the output of restores. */
     final Queue<String> warnings = new ConcurrentLinkedQueue<>();
 
     private final PrintWriter journal;

@@ -19,29 +19,29 @@ import java.util.concurrent.atomic.AtomicReference;
 record SiteClient(Site site, WriteLedger ledger, StoredWrites stored) {
     static final Duration LIMIT = Duration.ofMinutes(1);
 
-    /** Writes, and returns the key. A host that is starting has until the deadline. */
+    /** Writes, and returns the value. A host that is starting has until the deadline. */
     String write(SiteHost host) throws Exception {
-        AtomicReference<String> key = new AtomicReference<>();
+        AtomicReference<String> value = new AtomicReference<>();
         await("a write on " + host.name, LIMIT, () -> {
             Node node = host.node();
             if (node != null) {
-                key.set(ledger.write(node.store()));
+                value.set(ledger.write(node.store()));
             }
             return node != null;
         });
-        return Objects.requireNonNull(key.get());
+        return Objects.requireNonNull(value.get());
     }
 
     /** Writes, and waits until the continuous backup has the write, or else a scheduled backup. */
     void writeAndBackUp(SiteHost host) throws Exception {
-        String key = write(host);
-        await("a backup of " + key, LIMIT.multipliedBy(2), () -> isBackedUp(host, key));
+        String value = write(host);
+        await("a backup of " + value, LIMIT.multipliedBy(2), () -> isBackedUp(host, value));
     }
 
-    boolean isBackedUp(SiteHost host, String key) throws Exception {
+    boolean isBackedUp(SiteHost host, String value) throws Exception {
         return site.continuous
                 ? SiteOperator.isUploaded(node(host))
-                : stored.inBackupFiles(name -> true).contains(key);
+                : stored.inBackupFiles(name -> true).contains(value);
     }
 
     Set<String> served(SiteHost host) throws Exception {

@@ -1,9 +1,5 @@
 package io.quorlite.systemtests.life;
 
-import static io.quorlite.systemtests.life.Alarm.COPY_OR_ROLLBACK;
-import static io.quorlite.systemtests.life.Alarm.FORK;
-import static io.quorlite.systemtests.life.Alarm.LOST_BACKUP;
-
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
@@ -11,38 +7,32 @@ import java.util.stream.Stream;
 /** A fault or an operation in a cluster's life. */
 enum Step {
     POWER_CUT,
-    FILES_LOST(FORK),
+    FILES_LOST,
     DATA_LOST,
     VOLUME_LOST,
-    QUORUM_LOST(FORK),
+    QUORUM_LOST,
     SITE_LOST,
     SITE_AND_SEGMENT_LOST,
-    CORRUPTION(FORK),
+    CORRUPTION,
     LEFTOVER_INIT,
-    OLD_IMAGE(COPY_OR_ROLLBACK, FORK),
-    MEMBERS_ROLLED_BACK(COPY_OR_ROLLBACK, FORK),
-    CLONE(COPY_OR_ROLLBACK, FORK),
-    COPY_AT_SAME_ADDRESS(COPY_OR_ROLLBACK, FORK),
-    COPY_AT_OTHER_ADDRESS(COPY_OR_ROLLBACK, FORK),
+    OLD_IMAGE,
+    MEMBERS_ROLLED_BACK,
+    CLONE,
+    COPY_AT_SAME_ADDRESS,
+    COPY_AT_OTHER_ADDRESS,
     STAGING_COPY,
-    TRIAL_RESTORE(FORK),
+    TRIAL_RESTORE,
     RESTORE_TO_REVISION,
-    RESTORE_OF_FILE(FORK),
+    RESTORE_OF_FILE,
     FILE_ON_FRESH_HOST,
     RESTORE_ON_TWO_HOSTS,
-    FORCE_SINGLE_ON_TWO_HOSTS(FORK),
-    LOSSY_SALVAGE(FORK),
+    FORCE_SINGLE_ON_TWO_HOSTS,
+    LOSSY_SALVAGE,
     RETENTION_PASSES,
     BACKUP_FILE,
     BACKUP_PRUNE,
-    TARGET_VANISHES(LOST_BACKUP),
-    FOUNDER_WITHOUT_TARGET(LOST_BACKUP, FORK);
-
-    private final Alarm[] alarms;
-
-    Step(Alarm... alarms) {
-        this.alarms = alarms;
-    }
+    TARGET_VANISHES,
+    FOUNDER_WITHOUT_TARGET;
 
     /** Returns the steps that can happen at a site, each as often as its weight says. */
     static List<Step> choicesAt(Site site) {
@@ -81,7 +71,13 @@ enum Step {
 
     /** Returns the alarms that the product may raise from this step on. */
     List<Alarm> alarms() {
-        return List.of(alarms);
+        return switch (this) {
+            case OLD_IMAGE, MEMBERS_ROLLED_BACK, CLONE, COPY_AT_SAME_ADDRESS, COPY_AT_OTHER_ADDRESS -> List.of(Alarm.COPY_OR_ROLLBACK, Alarm.FORK);
+            case FILES_LOST, QUORUM_LOST, CORRUPTION, LOSSY_SALVAGE, TRIAL_RESTORE, RESTORE_OF_FILE, FORCE_SINGLE_ON_TWO_HOSTS -> List.of(Alarm.FORK);
+            case TARGET_VANISHES -> List.of(Alarm.LOST_BACKUP);
+            case FOUNDER_WITHOUT_TARGET -> List.of(Alarm.LOST_BACKUP, Alarm.FORK);
+            default -> List.of();
+        };
     }
 
     /** Returns whether the site must recover from this step without an operator, and without a fork. */

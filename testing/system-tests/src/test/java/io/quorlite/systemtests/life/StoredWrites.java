@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  * product's metadata or on its choice of a timeline. A search can miss a write that pruning moves meanwhile.
  */
 record StoredWrites(Site site) {
-    private static final Pattern WORD = Pattern.compile("life-(key|row)-\\d{4}");
+    private static final Pattern WORD = Pattern.compile("life-(value|row)-\\d{4}");
 
     Map<String, Set<String>> byTimeline() throws IOException {
         Map<String, Set<String>> all = new TreeMap<>(Map.of("1", inTimeline("1")));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
@@ -18,6 +19,7 @@ final class Verdicts {
     private final StoredWrites stored;
     private final SiteClient client;
     private final Set<Alarm> causeless = EnumSet.allOf(Alarm.class);
+    private int warningsRead;
 
     Verdicts(SiteClient client) {
         this.client = client;
@@ -38,6 +40,9 @@ final class Verdicts {
         }
         ledger.noteBackups();
         ledger.salvaged(salvages, served);
+        List<String> warnings = List.copyOf(site.warnings);
+        ledger.restored(String.join("\n", warnings.subList(warningsRead, warnings.size())), served);
+        warningsRead = warnings.size();
         Set<String> hidden = new TreeSet<>(ledger.owed);
         hidden.removeAll(served);
 

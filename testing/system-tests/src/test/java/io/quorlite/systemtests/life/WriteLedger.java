@@ -11,7 +11,9 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -19,7 +21,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
 
 /**
- * The acknowledged writes that the product still owes. Each is a unique word, as a key or an SQL row. Not thread-safe.
+ * The acknowledged writes that the product still owes. Each is a unique word, as a value or an SQL row. Not thread-safe.
  */
 final class WriteLedger {
     /** The acknowledged writes, except those that were destroyed or that a message has named as lost. */
@@ -29,6 +31,7 @@ final class WriteLedger {
     final Set<String> uploaded = new HashSet<>();
 
     private final Set<String> filed = new HashSet<>(); // the same for backup files
+    private final Map<String, Set<String>> byTimeline = new HashMap<>();
     private final StoredWrites stored;
     private int count;
 
@@ -36,7 +39,7 @@ final class WriteLedger {
         this.stored = stored;
     }
 
-    /** Writes an SQL row and then a key, so that the store's revision stands for both. Returns the key. */
+    /** Writes an SQL row and then a key, so that the store's revision stands for both. Returns its value. */
     String write(Datastore store) throws Exception {
         String number = String.format(Locale.ROOT, "%04d", count++);
         if (!store.databases().names().contains("app")) {
@@ -48,14 +51,14 @@ final class WriteLedger {
             sql.execute("INSERT INTO t VALUES ('life-row-" + number + "')");
         }
         owed.add("life-row-" + number);
-        String key = "life-key-" + number;
-        store.put(Op.Put.of(Bytes.utf8(key), Bytes.utf8(valueOf(key)))).get();
-        owed.add(key);
-        return key;
+        String value = "life-value-" + number;
+        store.put(Op.Put.of(Bytes.utf8(keyOf(value)), Bytes.utf8(value))).get();
+        owed.add(value);
+        return value;
     }
 
-    static String valueOf(String key) {
-        return key.replace("life-key-", "value ");
+    private static String keyOf(String value) {
+        return value.replace("value", "key");
     }
 
     static Set<String> servedBy(Datastore store) throws ExecutionException, InterruptedException, SQLException {
@@ -63,7 +66,7 @@ final class WriteLedger {
         store.range(Op.Range.of(KeyRange.all(), 0, 0), ReadLevel.LINEARIZABLE)
                 .get()
                 .kvs()
-                .forEach(one -> served.add(new String(one.key().unsafeArray(), StandardCharsets.UTF_8)));
+                .forEach(one -> served.add(new String(one.value().unsafeArray(), StandardCharsets.UTF_8)));
         for (String name : store.databases().names()) { // a salvage may have renamed the database
             try (Connection connection = store.databases().dataSource(name).getConnection();
                     Statement sql = connection.createStatement();
@@ -77,7 +80,10 @@ final class WriteLedger {
     }
 
     void noteBackups() throws IOException {
-        uploaded.addAll(stored.inTimelines());
+        stored.byTimeline().forEach((number, writes) -> {
+            uploaded.addAll(writes);
+            byTimeline.computeIfAbsent(number, unused -> new HashSet<>()).addAll(writes);
+        });
         filed.addAll(stored.inBackupFiles(name -> true));
     }
 
@@ -96,7 +102,14 @@ final class WriteLedger {
         boolean unidentified = output.contains("lists the keys that differ");
         owed.removeIf(write -> !served.contains(write)
                 && !uploaded.contains(write)
-                && (unidentified || output.contains(write.contains("row") ? "--database app" : write)));
+                && (unidentified || output.contains(write.contains("row") ? "--database app" : keyOf(write))));
+    }
+
+    /** Gives up the other cluster's writes, if a restore has warned that two clusters have written to its timeline. */
+    void restored(String output, Set<String> served) {
+        for (var mixed : SiteOperator.find("Check the restored data, because two clusters .*? timeline (\\d+)", output)) {
+            named(byTimeline.getOrDefault(mixed.group(1), Set.of()), served);
+        }
     }
 
     /** Gives up the writes that a message has named, except for those that are to be {@code kept}. */
