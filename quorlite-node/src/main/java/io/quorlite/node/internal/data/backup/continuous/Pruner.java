@@ -56,8 +56,10 @@ final class Pruner {
     /**
      * Deletes the expired objects, and returns a state update with the range of times that the remaining objects can
      * restore.
+     *
+     * @param checkedIndex {@link Uploader#checkedIndex}. Later segments stay, because a clone may have written them
      */
-    UnaryOperator<UploadState> prune(UploadState state, Progress progress) throws IOException {
+    UnaryOperator<UploadState> prune(UploadState state, Progress progress, long checkedIndex) throws IOException {
         TimelineClaim.Own own = context.claim().require(state);
         BackupTimeline timeline = own.timeline();
         if (!progress.targetId().equals(own.marker().id())) {
@@ -73,7 +75,7 @@ final class Pruner {
         long expiredIndex = progress.knownUpkeep()
                 .expiredIndex(context.runningMillis(), context.settings().retention());
         ChainLink first = all.stream()
-                .filter(base -> base.lastIndex() <= expiredIndex)
+                .filter(base -> base.lastIndex() <= Math.min(expiredIndex, checkedIndex))
                 .reduce(all.get(0), (older, newer) -> newer);
         recordInferredCovers(timeline);
         deleteBefore(timeline, all, first.lastIndex());

@@ -327,10 +327,16 @@ final class UploadLoop {
             bases.start(now, () -> uploader.uploadBase(state));
             pruneNanos = now;
         } else if (pruning.isReady(now) && (now - pruneNanos >= 0 || pruning.hasFailed())) {
+            long checkedIndex = uploader.checkedIndex();
+            long expiredIndex = progress.knownUpkeep().expiredIndex(context.runningMillis(), timing.retention());
+            if (checkedIndex < expiredIndex && !segments.hasFailed()) {
+                uploader.requestCheck();
+                return;
+            }
             // pruning continues while uploads fail, because the target may be full
             pruneNanos = now + timing.pruneInterval().toNanos();
             uploader.recheckCa();
-            pruning.start(now, () -> pruner.prune(state, progress));
+            pruning.start(now, () -> pruner.prune(state, progress, checkedIndex));
         }
     }
 

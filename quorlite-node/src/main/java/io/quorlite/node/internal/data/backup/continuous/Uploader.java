@@ -40,6 +40,7 @@ final class Uploader {
     private volatile byte @Nullable [] storedCa;
     private volatile boolean headMissing;
     private volatile boolean checkRequested;
+    private volatile long checkedIndex;
     private volatile long checkedMillis;
     private volatile long checkedSteadyMillis;
 
@@ -49,7 +50,6 @@ final class Uploader {
             -1; // the last log index that this member's latest upload reached; -1 if the upload failed
     private boolean hasStored; // whether this process has uploaded a segment
     private long storedSteadyMillis; // the time of this member's latest segment
-    private long checkedIndex; // up to this log index, the timeline had no segment from another history
     private final Set<ChainLink> known = new HashSet<>(); // the segments after checkedIndex that this member wrote
 
     /** @param clusterCa exports the cluster's CA */
@@ -62,6 +62,11 @@ final class Uploader {
 
     boolean isHeadMissing() {
         return headMissing;
+    }
+
+    /** Returns the log index up to which the timeline had no segment from another history. */
+    long checkedIndex() {
+        return checkedIndex;
     }
 
     /** Makes a comparison of the timeline with the log due at once. */

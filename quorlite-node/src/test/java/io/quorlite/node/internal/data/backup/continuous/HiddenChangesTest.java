@@ -123,6 +123,27 @@ class HiddenChangesTest {
     }
 
     @Test
+    void pruningKeepsExpiredObjectsUntilTheirSegmentsAreComparedWithTheLog() throws Exception {
+        Datastore real = start("real");
+        write(real, "day");
+        long first = uploads.recordedBaseIndex(real);
+        var unused = uploads.advance(Duration.ofHours(3));
+        await("a base backup", () -> uploads.recordedBaseIndex(real) > first);
+        long second = uploads.recordedBaseIndex(real);
+        UploadState state = Objects.requireNonNull(UploadState.of(real.system().get(UploadState.RECORD)));
+        UploadState.Progress expired = Objects.requireNonNull(state.progress())
+                .withUpkeep(new Upkeep(1, second, List.of(new Upkeep.Age(second, Long.MIN_VALUE / 2)), null));
+        Pruner pruner = new Pruner(uploads.context("real"));
+        BackupTimeline timeline = new BackupTimeline(BackupTargets.open(uploads.directory), 1);
+
+        var unusedEffect = pruner.prune(state, expired, second - 1);
+        assertThat(timeline.bases()).hasSize(2);
+
+        var unusedLaterEffect = pruner.prune(state, expired, second);
+        assertThat(timeline.bases()).hasSize(1);
+    }
+
+    @Test
     void sqlWriteThatAnImageLacksIsKeptUntilTheOperatorDropsIt() throws Exception {
         Datastore real = start("real");
         real.databases().create("app").get();
