@@ -191,9 +191,13 @@ public final class RaftReplication implements Replication {
                         registry,
                         failures,
                         runs);
-                LeaderRuns leaders = new LeaderRuns(runId, new HistoryFile(config.directory(), segments).read(), registry);
+                LeaderRuns leaders =
+                        new LeaderRuns(runId, new HistoryFile(config.directory(), segments).read(), registry);
                 network = new RaftMember.Network(
-                        environment.transports().create(transportConfig, book, leaders.addedTo(incarnations)), incarnations, runs, leaders);
+                        environment.transports().create(transportConfig, book, leaders.addedTo(incarnations)),
+                        incarnations,
+                        runs,
+                        leaders);
                 statuses.serve(network.transport());
             }
             RaftMember starting = new RaftMember(

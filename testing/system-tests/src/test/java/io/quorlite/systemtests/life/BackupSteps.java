@@ -62,8 +62,8 @@ final class BackupSteps extends Steps {
         site.hosts.forEach(SiteHost::start);
         client.await("a warning about the empty mount point", SiteClient.LIMIT, () -> {
             String value = client.write(first);
-            var unused =
-                    client.eventually(Duration.ofSeconds(5), () -> isBackupFailing() || client.isBackedUp(first, value));
+            var unused = client.eventually(
+                    Duration.ofSeconds(5), () -> isBackupFailing() || client.isBackedUp(first, value));
             assertThat(site.target.resolve("continuous.json"))
                     .as("a new backup in an empty mount point")
                     .doesNotExist();
@@ -76,7 +76,8 @@ final class BackupSteps extends Steps {
     }
 
     private boolean isBackupFailing() {
-        return Alarm.LOST_BACKUP.isIn(String.valueOf(client.backup().failure())) && client.statusWarns("W-CONTINUOUS-FAILED");
+        return Alarm.LOST_BACKUP.isIn(String.valueOf(client.backup().failure()))
+                && client.statusWarns("W-CONTINUOUS-FAILED");
     }
 
     /** Loses the site, and mounts the target only after the replicas have founded a cluster, which must say so. */

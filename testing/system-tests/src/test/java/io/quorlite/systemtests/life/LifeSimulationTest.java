@@ -68,6 +68,9 @@ class LifeSimulationTest {
                 // a power cut in force-single, and the restore of a timeline that a copy has also written
                 "850867:COPY_AT_OTHER_ADDRESS,OLD_IMAGE,QUORUM_LOST,MEMBERS_ROLLED_BACK,MEMBERS_ROLLED_BACK",
                 "845753:RESTORE_TO_REVISION,SITE_LOST,RESTORE_TO_REVISION,SITE_LOST,COPY_AT_SAME_ADDRESS",
+                // pruning before the uploader has noticed a copy, and a power cut in the upload of a restore
+                "464844:LEFTOVER_INIT,BACKUP_PRUNE,FILE_ON_FRESH_HOST,RESTORE_TO_REVISION,COPY_AT_OTHER_ADDRESS",
+                "464838:SITE_LOST,SITE_LOST,COPY_AT_OTHER_ADDRESS,CLONE,SITE_LOST",
                 // a copy of an embedded node with another advertised host
                 "15:COPY_AT_SAME_ADDRESS,COPY_AT_OTHER_ADDRESS"));
     }

@@ -42,6 +42,7 @@ record RestoreDialogs(Site site, WriteLedger ledger, StoredWrites stored, Random
         if (store.revision() > revision) {
             ledger.named(replaced, wanted);
         }
+        ledger.staged.addAll(wanted);
     }
 
     private Reply restore(SiteHost host, String command, @Nullable Set<String> wanted) throws IOException {

@@ -72,8 +72,15 @@ enum Step {
     /** Returns the alarms that the product may raise from this step on. */
     List<Alarm> alarms() {
         return switch (this) {
-            case OLD_IMAGE, MEMBERS_ROLLED_BACK, CLONE, COPY_AT_SAME_ADDRESS, COPY_AT_OTHER_ADDRESS -> List.of(Alarm.COPY_OR_ROLLBACK, Alarm.FORK);
-            case FILES_LOST, QUORUM_LOST, CORRUPTION, LOSSY_SALVAGE, TRIAL_RESTORE, RESTORE_OF_FILE, FORCE_SINGLE_ON_TWO_HOSTS -> List.of(Alarm.FORK);
+            case OLD_IMAGE, MEMBERS_ROLLED_BACK, CLONE, COPY_AT_SAME_ADDRESS, COPY_AT_OTHER_ADDRESS ->
+                List.of(Alarm.COPY_OR_ROLLBACK, Alarm.FORK);
+            case FILES_LOST,
+                    QUORUM_LOST,
+                    CORRUPTION,
+                    LOSSY_SALVAGE,
+                    TRIAL_RESTORE,
+                    RESTORE_OF_FILE,
+                    FORCE_SINGLE_ON_TWO_HOSTS -> List.of(Alarm.FORK);
             case TARGET_VANISHES -> List.of(Alarm.LOST_BACKUP);
             case FOUNDER_WITHOUT_TARGET -> List.of(Alarm.LOST_BACKUP, Alarm.FORK);
             default -> List.of();

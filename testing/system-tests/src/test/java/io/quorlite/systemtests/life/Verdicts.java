@@ -39,6 +39,7 @@ final class Verdicts {
             assertThat(client.served(host)).as("the data of " + host.name).isEqualTo(served);
         }
         ledger.noteBackups();
+        ledger.staged.removeAll(served);
         ledger.salvaged(salvages, served);
         List<String> warnings = List.copyOf(site.warnings);
         ledger.restored(String.join("\n", warnings.subList(warningsRead, warnings.size())), served);
@@ -73,9 +74,9 @@ final class Verdicts {
         Set<String> uploaded = new TreeSet<>(hidden);
         uploaded.retainAll(ledger.uploaded);
         assertThat(remaining(uploaded, WARNING_LIMIT, () -> {
-String warning = client.fork();
-return stored.inTimelinesOf(Alarm.FORK.isIn(warning) ? warning : "");
-}))
+                    String warning = client.fork();
+                    return stored.inTimelinesOf(Alarm.FORK.isIn(warning) ? warning : "");
+                }))
                 .as("writes that are neither served nor named; the warning is '%s'", client.fork())
                 .isEmpty();
     }

@@ -13,15 +13,16 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.Map;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
 
 /**
- * The acknowledged writes that the product still owes. Each is a unique word, as a value or an SQL row. Not thread-safe.
+ * The acknowledged writes that the product still owes. Each is a unique word, as a value or an SQL row. Not
+ * thread-safe.
  */
 final class WriteLedger {
     /** The acknowledged writes, except those that were destroyed or that a message has named as lost. */
@@ -30,7 +31,13 @@ final class WriteLedger {
     /** The writes that were ever seen in a timeline. They stay owed even if pruning deletes them. */
     final Set<String> uploaded = new HashSet<>();
 
-    private final Set<String> filed = new HashSet<>(); // the same for backup files
+    /**
+     * The writes of an unfinished restore into a running cluster. Its upload has put them into the bytes of the
+     * cluster's timeline, although that timeline does not restore them.
+     */
+    final Set<String> staged = new HashSet<>();
+
+    private final Set<String> filed = new HashSet<>(); // the writes that were ever seen in a backup file
     private final Map<String, Set<String>> byTimeline = new HashMap<>();
     private final StoredWrites stored;
     private int count;
@@ -107,13 +114,14 @@ final class WriteLedger {
 
     /** Gives up the other cluster's writes, if a restore has warned that two clusters have written to its timeline. */
     void restored(String output, Set<String> served) {
-        for (var mixed : SiteOperator.find("Check the restored data, because two clusters .*? timeline (\\d+)", output)) {
+        for (var mixed :
+                SiteOperator.find("Check the restored data, because two clusters .*? timeline (\\d+)", output)) {
             named(byTimeline.getOrDefault(mixed.group(1), Set.of()), served);
         }
     }
 
     /** Gives up the writes that a message has named, except for those that are to be {@code kept}. */
     void named(Set<String> writes, Set<String> kept) {
-        owed.removeIf(write -> writes.contains(write) && !kept.contains(write));
+        owed.removeIf(write -> writes.contains(write) && (!kept.contains(write) || staged.contains(write)));
     }
 }
