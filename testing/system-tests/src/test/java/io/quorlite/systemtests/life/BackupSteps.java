@@ -35,10 +35,7 @@ final class BackupSteps extends Steps {
         host.start();
         client.await("the start of " + host.name, SiteClient.LIMIT, () -> host.node() != null);
         Path file = site.backups.resolve("manual-" + random.nextInt(Integer.MAX_VALUE) + ".db");
-        client.await(
-                "a backup file",
-                SiteClient.LIMIT,
-                () -> host.command("backup create -f " + file).exitCode() == 0);
+        createBackupFile(host, file);
         assertThat(stored.inBackupFiles(file::endsWith))
                 .as("the writes in a backup file")
                 .containsAll(served);

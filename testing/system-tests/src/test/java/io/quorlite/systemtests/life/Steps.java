@@ -1,9 +1,6 @@
 package io.quorlite.systemtests.life;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.quorlite.internal.support.FileTrees;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -58,10 +55,16 @@ abstract class Steps {
     }
 
     /** Creates a backup file outside the site's shares, where the verdicts do not count it as a copy. */
-    final Path createBackupFile(SiteHost host) throws IOException {
+    final Path createBackupFile(SiteHost host) throws Exception {
         Path file = Files.createTempDirectory(site.root, "backup").resolve("backup.db");
-        assertThat(host.command("backup create -f " + file).exitCode()).isZero();
+        createBackupFile(host, file);
         return file;
+    }
+
+    /** Retries, because a node rejects the command during a scheduled backup. */
+    final void createBackupFile(SiteHost host, Path file) throws Exception {
+        String command = "backup create -f " + file;
+        client.await(command, SiteClient.LIMIT, () -> host.command(command).exitCode() == 0);
     }
 
     final void discardSpare() throws Exception {
