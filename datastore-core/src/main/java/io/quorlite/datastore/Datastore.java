@@ -24,7 +24,6 @@ import io.quorlite.internal.node.RaftLog;
 import io.quorlite.internal.sql.storage.EmbeddedNodes;
 import io.quorlite.internal.storage.directory.StorePresence;
 import io.quorlite.internal.storage.sqlite.SqliteVersion;
-import io.quorlite.internal.watch.ResumingWatch;
 import io.quorlite.jdbc.session.internal.HeapBudget;
 import io.quorlite.members.Alarms;
 import io.quorlite.members.ClusterVersion;

@@ -3,7 +3,6 @@ package io.quorlite.datastore;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorlite.internal.watch.ResumingWatch;
 import io.quorlite.jdbc.Transactions;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyEvent;

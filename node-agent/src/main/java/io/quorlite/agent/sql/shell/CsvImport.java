@@ -28,7 +28,7 @@ final class CsvImport {
     private final Connection connection;
     private final long transactionBytesMax;
     private final Catalog catalog;
-    private final Transactions transactions;
+    private final ImportTransactions transactions;
     private final AtomicBoolean cancelled = new AtomicBoolean();
 
     /**
@@ -41,7 +41,7 @@ final class CsvImport {
         this.connection = connection;
         this.transactionBytesMax = transactionBytesMax;
         this.catalog = new Catalog(connection);
-        this.transactions = new Transactions(connection);
+        this.transactions = new ImportTransactions(connection);
     }
 
     /** Runs the import and returns a summary for the user. */
@@ -75,7 +75,7 @@ final class CsvImport {
     private void intoNewTable(CsvContent content, ImportOptions options, boolean large)
             throws SQLException, IOException {
         String table = large ? stagingTable(options) : options.qualified(options.table());
-        Transactions.Work load = () -> {
+        ImportTransactions.Work load = () -> {
             transactions.execute("CREATE TABLE " + table + " ("
                     + content.columns().stream()
                             .map(name -> Names.quoted(name) + " TEXT")
@@ -125,7 +125,8 @@ final class CsvImport {
      * @param prepare runs first, in the same transaction
      * @param prepareRetry runs before each attempt to find the line that has caused an error
      */
-    private void append(CsvContent content, StagedRows rows, Transactions.Work prepare, Transactions.Work prepareRetry)
+    private void append(
+            CsvContent content, StagedRows rows, ImportTransactions.Work prepare, ImportTransactions.Work prepareRetry)
             throws SQLException, IOException {
         try {
             transactions.atomically(() -> {
@@ -153,7 +154,7 @@ final class CsvImport {
     }
 
     /** Runs {@code work}, which creates the staging table and must drop or rename it if it succeeds. */
-    private void withStagingTable(String staging, Transactions.Work work) throws SQLException, IOException {
+    private void withStagingTable(String staging, ImportTransactions.Work work) throws SQLException, IOException {
         // an import that was killed may have left its staging table behind
         transactions.execute("DROP TABLE IF EXISTS " + staging);
         boolean done = false;

@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
  * @param staging the quoted name of the staging table
  * @param columns the target table's columns that receive the cells
  */
-record StagedRows(Transactions transactions, ImportOptions options, String staging, List<String> columns) {
+record StagedRows(ImportTransactions transactions, ImportOptions options, String staging, List<String> columns) {
     /** SQLite's primary result codes that a row's values can cause: ERROR, TOOBIG, CONSTRAINT and MISMATCH. */
     private static final List<Integer> ROW_ERRORS = List.of(1, 18, 19, 20);
 
@@ -38,7 +38,7 @@ record StagedRows(Transactions transactions, ImportOptions options, String stagi
      *
      * @param prepare runs before each attempt, in its transaction; the staging table must then be filled
      */
-    OptionalLong lineOf(SQLException failure, long lastLine, Transactions.Work prepare) throws IOException {
+    OptionalLong lineOf(SQLException failure, long lastLine, ImportTransactions.Work prepare) throws IOException {
         if (!ROW_ERRORS.contains(failure.getErrorCode() & 0xff)) {
             return OptionalLong.empty();
         }
@@ -51,7 +51,7 @@ record StagedRows(Transactions transactions, ImportOptions options, String stagi
         }
     }
 
-    private OptionalLong bisect(String message, long lastLine, Transactions.Work prepare)
+    private OptionalLong bisect(String message, long lastLine, ImportTransactions.Work prepare)
             throws SQLException, IOException {
         if (fails(message, 0, prepare)) {
             return OptionalLong.empty();
@@ -73,7 +73,8 @@ record StagedRows(Transactions transactions, ImportOptions options, String stagi
      * Returns whether appending the rows up to a line fails with {@code message}. Rethrows any other error except a
      * foreign key violation, because the attempt is then inconclusive.
      */
-    private boolean fails(String message, long lastLine, Transactions.Work prepare) throws SQLException, IOException {
+    private boolean fails(String message, long lastLine, ImportTransactions.Work prepare)
+            throws SQLException, IOException {
         try {
             transactions.tentatively(() -> {
                 prepare.run();
@@ -93,7 +94,7 @@ record StagedRows(Transactions transactions, ImportOptions options, String stagi
      * that row, because a parent row may follow its child in the file, and because a deferred foreign key fails only at
      * commit.
      */
-    private OptionalLong firstOrphan(Transactions.Work prepare) throws SQLException, IOException {
+    private OptionalLong firstOrphan(ImportTransactions.Work prepare) throws SQLException, IOException {
         Catalog catalog = new Catalog(transactions.connection());
         List<String> conditions = new ArrayList<>(List.of("0"));
         for (Catalog.ForeignKey key : catalog.foreignKeys(options.schema(), options.table())) {

@@ -35,7 +35,7 @@ class CsvNumbersTest {
     }
 
     private String load(String type, String text, long transactionBytesMax, String... options) throws Exception {
-        new Transactions(connection).execute("CREATE TABLE IF NOT EXISTS t(v " + type + ", other REAL)");
+        new ImportTransactions(connection).execute("CREATE TABLE IF NOT EXISTS t(v " + type + ", other REAL)");
         List<String> arguments = new ArrayList<>(List.of(options));
         arguments.add(Files.writeString(folder.resolve("in.csv"), text.replace('/', '\n'))
                 .toString());

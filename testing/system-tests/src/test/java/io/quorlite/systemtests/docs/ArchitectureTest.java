@@ -24,7 +24,7 @@ class ArchitectureTest {
     private static final Pattern PUBLIC_TYPE = Pattern.compile("(?m)^public ");
 
     /** The API types that are in no baseline of the previous release. */
-    private static final Set<String> OTHER_API_TYPES = Set.of("DateConversion", "DateReport");
+    private static final Set<String> OTHER_API_TYPES = Set.of("DateConversion", "DateReport", "Transactions");
 
     @Test
     void publicTypesOutsideInternalPackagesAreDeclaredAsApi() throws IOException {

@@ -1,6 +1,5 @@
-package io.quorlite.internal.watch;
+package io.quorlite.datastore;
 
-import io.quorlite.datastore.DatastoreException;
 import io.quorlite.datastore.DatastoreException.Kind;
 import io.quorlite.mvcc.KeyEvent;
 import io.quorlite.mvcc.KeyRange;
@@ -20,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * One watch that passes its events to a listener, and that continues on a new stream after its stream has failed, as
  * during the repair of the member. Thread-safe.
  */
-public final class ResumingWatch implements WatchSink {
+final class ResumingWatch implements WatchSink {
     private static final long RETRY_MILLIS = 200;
 
     private final Function<WatchSink, WatchStream> opener;
@@ -50,7 +49,7 @@ public final class ResumingWatch implements WatchSink {
      * @param stopped tests whether the member has stopped permanently
      * @param startRevision the first revision to deliver; not 0, because a retry needs a fixed revision
      */
-    public static CompletableFuture<Void> start(
+    static CompletableFuture<Void> start(
             Function<WatchSink, WatchStream> opener,
             BooleanSupplier stopped,
             KeyRange keys,

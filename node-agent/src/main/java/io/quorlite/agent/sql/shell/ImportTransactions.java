@@ -6,7 +6,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 
 /** The transactions of a shell command. If the user has a transaction open, they are savepoints in it. */
-record Transactions(Connection connection) {
+record ImportTransactions(Connection connection) {
     /** Statements that run together. */
     interface Work {
         void run() throws SQLException, IOException;
