@@ -152,6 +152,8 @@ public final class PeerRuns {
         Long run = facts.get(RUN);
         if (member == null || run == null) {
             admitted.remove(memberId);
+            unconfirmed.remove(memberId);
+            rejectedBy.remove(memberId);
             return null;
         }
         String problem = dialed ? verdictOnSelf(member, facts) : problemOfCaller(transport, member, run, facts);
@@ -191,8 +193,8 @@ public final class PeerRuns {
     }
 
     private static String unconfirmedAddress(Member member) {
-        return "a process runs as " + member.name()
-                + " at an address that the cluster has not confirmed. If it is a copy,"
+        return "a process has connected as " + member.name()
+                + " from an address that the cluster has not confirmed. If it is a copy,"
                 + " stop it. If " + member.name() + " has moved, run on another node: etcdctl member update "
                 + Long.toHexString(member.id()) + " --peer-urls=URL. Without a quorum, use 'recover set-addresses'";
     }

@@ -69,16 +69,23 @@ public final class MemberProbes {
         }
     }
 
-    /** Returns a serving local node's warnings about backups with writes that its cluster may lack. */
+    /**
+     * Returns a serving local node's warnings about backups with writes that its cluster may lack. If the node does not
+     * respond, the error takes their place, because there may be such a backup.
+     */
     public static List<String> historyWarnings(DataFolder folder, Replica local) {
         if (local.state() != State.SERVING) {
             return List.of();
         }
-        return AdminClient.local(folder).clusterStatus(TIMEOUT.multipliedBy(3)).warnings().stream()
-                .filter(warning -> List.of(Warning.BACKUP_DIVERGED, Warning.CONTINUOUS_FORK)
-                        .contains(warning.code()))
-                .map(Warning::text)
-                .toList();
+        try {
+            return AdminClient.local(folder).clusterStatus(TIMEOUT.multipliedBy(3)).warnings().stream()
+                    .filter(warning -> List.of(Warning.BACKUP_DIVERGED, Warning.CONTINUOUS_FORK)
+                            .contains(warning.code()))
+                    .map(Warning::text)
+                    .toList();
+        } catch (AgentException e) {
+            return List.of(ErrorTranslator.describe(e));
+        }
     }
 
     private static Replica stopped(DataFolder folder) throws IOException {

@@ -105,7 +105,7 @@ public record BackupPruning(
 
     /**
      * Returns the backups of one cluster that can be deleted. After a rollback or a copy of a disk, the cluster has
-     * several histories, and each keeps its newest {@link #keep} intact backups.
+     * several histories, and each keeps at least its newest intact backup.
      */
     private List<Entry> surplus(List<Entry> newestFirst, boolean force) throws IOException {
         List<Backup> all = newestFirst.stream().map(BackupPruning::backupOf).toList();

@@ -5,7 +5,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 
-/** The transactions of a shell command. If the user has a transaction open, they are savepoints in it. */
+/** The transactions of an import. If the user has a transaction open, they are savepoints in it. */
 record ImportTransactions(Connection connection) {
     /** Statements that run together. */
     interface Work {

@@ -55,7 +55,7 @@ class EtcdMembershipTest {
             second.stop();
             second.peerUrl = "http://127.0.0.1:" + FreePorts.drawOne();
             second.start(initialCluster(first, second));
-            first.awaitOutput("at an address that the cluster has not confirmed");
+            first.awaitOutput("from an address that the cluster has not confirmed");
             second.stop();
             second.peerUrl = confirmedUrl;
             second.start(initialCluster(first, second)).awaitReady();
