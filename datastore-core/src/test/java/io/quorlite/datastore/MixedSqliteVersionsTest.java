@@ -134,16 +134,6 @@ class MixedSqliteVersionsTest {
         }
     }
 
-    /** That version returns NULL instead of an error for a result above the size limit. */
-    @Test
-    void oldVersionFormatsLargeText() throws Exception {
-        try (Peer old = onOldestSqlite(FreePorts.draw(1));
-                Connection connection = old.connect()) {
-            assertThat(column(connection, "SELECT length(printf('%.*c', 20000000, 'a'))"))
-                    .containsExactly("20000000");
-        }
-    }
-
     @Test
     void oldVersionRefusesFullTextSearchButKeepsItsData() throws Exception {
         List<Integer> ports = FreePorts.draw(1);

@@ -36,11 +36,6 @@ public final class ResultHash {
         }
     }
 
-    /** Returns whether the running statements of both hashes have had the same rows so far. */
-    public boolean hasSameRows(ResultHash other) {
-        return crc.getValue() == other.crc.getValue();
-    }
-
     /** Adds the result code and changed-row count of a finished statement or commit, and updates the hash value. */
     public void ended(int resultCode, long changes) {
         add(INTEGER, resultCode);

@@ -23,9 +23,6 @@ public record SqliteError(int code, String message) {
      */
     public static final String TOO_BIG = "string or blob too big";
 
-    /** SQLite's message for a pattern above {@code SQLITE_LIMIT_LIKE_PATTERN_LENGTH}. */
-    public static final String LONG_PATTERN = "LIKE or GLOB pattern too complex";
-
     public static SqliteError of(SQLException e) {
         SQLiteErrorCode code =
                 e instanceof SQLiteException sqlite ? sqlite.getResultCode() : SQLiteErrorCode.SQLITE_ERROR;
@@ -94,12 +91,6 @@ public record SqliteError(int code, String message) {
     /** Returns whether SQLite found the schema or a page to be malformed. */
     public boolean isCorrupt() {
         return (code & 0xff) == SQLiteErrorCode.SQLITE_CORRUPT.code;
-    }
-
-    /** Returns whether a pattern may have exceeded its limit. Some virtual tables drop the message of that error. */
-    boolean mayBeLongPattern() {
-        return code == SQLiteErrorCode.SQLITE_ERROR.code
-                && (message.contains(LONG_PATTERN) || message.equals("SQL logic error"));
     }
 
     public boolean isInterrupt() {

@@ -29,9 +29,7 @@ public final class StatementLimits {
 
     private boolean applyingLog;
     private long bytesUntilEnd;
-    private int valueBytesMax = VALUE_BYTES_MAX; // of the last statement
-    private int sqliteValueBytes = VALUE_BYTES_MAX;
-    private int sqlitePatternBytes = StatementAllowance.PATTERN_BYTES_MAX;
+    private int valueBytesMax = VALUE_BYTES_MAX;
     private volatile LongSupplier tempBytesMax = () -> Long.MAX_VALUE;
     private volatile SpaceLedger ledger = ApplySpace.UNLIMITED.ledger();
     private volatile SpaceLedger.@Nullable Use use;
@@ -90,10 +88,16 @@ public final class StatementLimits {
         return tempBytesMax.getAsLong();
     }
 
-    /** Starts enforcing the limits for one client statement, which has reserved its {@code allowance}. */
-    public void begin(StatementAllowance allowance) throws SQLException {
-        valueBytesMax = allowance.valueBytes();
-        setSqliteLimits(valueBytesMax, allowance.patternBytes());
+    /**
+     * Starts enforcing the limits for one client statement.
+     *
+     * @param valueBytes the maximum size of one value or row in this statement, in bytes
+     */
+    public void begin(int valueBytes) throws SQLException {
+        valueBytesMax = valueBytes;
+        if (valueBytes < VALUE_BYTES_MAX) {
+            connection.setLimit(SQLiteLimits.SQLITE_LIMIT_LENGTH, valueBytes);
+        }
         boolean wasWatched;
         synchronized (this) {
             run = new Run();
@@ -115,17 +119,8 @@ public final class StatementLimits {
         synchronized (this) {
             run = null;
         }
-        setSqliteLimits(VALUE_BYTES_MAX, StatementAllowance.PATTERN_BYTES_MAX);
-    }
-
-    private void setSqliteLimits(int valueBytes, int patternBytes) throws SQLException {
-        if (valueBytes != sqliteValueBytes) {
-            connection.setLimit(SQLiteLimits.SQLITE_LIMIT_LENGTH, valueBytes);
-            sqliteValueBytes = valueBytes;
-        }
-        if (patternBytes != sqlitePatternBytes) {
-            connection.setLimit(SQLiteLimits.SQLITE_LIMIT_LIKE_PATTERN_LENGTH, patternBytes);
-            sqlitePatternBytes = patternBytes;
+        if (valueBytesMax < VALUE_BYTES_MAX) {
+            connection.setLimit(SQLiteLimits.SQLITE_LIMIT_LENGTH, VALUE_BYTES_MAX);
         }
     }
 
@@ -190,7 +185,7 @@ public final class StatementLimits {
                 : SqlFailure.ofStatement(
                         error.code(),
                         error.message()
-                                + ": this statement holds so many values at once that each value and row is limited to "
+                                + ": this statement computes so many values at once that each value and row is limited to "
                                 + valueBytesMax + " bytes; split it");
     }
 

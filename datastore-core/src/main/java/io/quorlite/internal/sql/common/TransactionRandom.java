@@ -62,7 +62,7 @@ public final class TransactionRandom {
     }
 
     /** Returns the generator of a query that is never replayed. Each call returns a different sequence. */
-    public synchronized KeyStream ofNextStreamedQuery() {
+    public synchronized LongSupplier ofNextStreamedQuery() {
         return new KeyStream(Use.STREAMED_QUERY, streamedQueries++);
     }
 
@@ -77,22 +77,15 @@ public final class TransactionRandom {
         return key;
     }
 
-    /** The random numbers of one statement. Not thread-safe. */
-    public final class KeyStream implements LongSupplier {
+    private final class KeyStream implements LongSupplier {
         private final Use use;
         private final long ordinal;
         private @Nullable Cipher cipher;
         private @Nullable ByteBuffer unused;
 
-        private KeyStream(Use use, long ordinal) {
+        KeyStream(Use use, long ordinal) {
             this.use = use;
             this.ordinal = ordinal;
-        }
-
-        /** Starts the same sequence again. */
-        public void rewind() {
-            cipher = null;
-            unused = null;
         }
 
         @Override

@@ -5,12 +5,9 @@ import io.quorlite.internal.sql.common.SqlFailure;
 import io.quorlite.internal.sql.common.SqliteError;
 import io.quorlite.internal.sql.common.StatementLimits;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 import java.util.UUID;
 import java.util.function.DoubleBinaryOperator;
 import java.util.function.LongSupplier;
@@ -51,7 +48,6 @@ public final class SqlFunctions implements AutoCloseable {
     private final SearchFunctions search;
     private boolean timeReplaced;
     private boolean searchReplaced;
-    private boolean patternsReplaced;
 
     private SqlFunctions(DeterministicContext context, CallMemory memory, PlainSqlite sqlite) {
         this.memory = memory;
@@ -117,43 +113,6 @@ public final class SqlFunctions implements AutoCloseable {
         add(connection, "rtrim", 2, flags, call -> search.trim(call, false, true));
         add(connection, "unhex", 2, flags, search::unhex);
         searchReplaced = true;
-    }
-
-    /**
-     * Replaces {@code like} and {@code glob} with {@link PatternFunctions}, except in statements that are already
-     * prepared. SQLite cannot restore its own, so the connection should be closed soon.
-     *
-     * @param kept the names of the application's functions, which stay
-     * @param idle whether no statement is open. Only then can the {@code like} that {@code PRAGMA case_sensitive_like}
-     *     registers be replaced.
-     */
-    public void replacePatterns(Connection connection, Set<String> kept, boolean idle) throws SQLException {
-        if (patternsReplaced && !idle) {
-            return;
-        }
-        patternsReplaced = true;
-        int flags = Function.FLAG_DETERMINISTIC | (idle ? ALL_ENCODINGS : PLAIN);
-        PatternFunctions patterns =
-                new PatternFunctions(context::pollCancellation, holds(connection, "unicode(char(0xFFFE)) <> 0xFFFE"));
-        if (!kept.contains("like")) {
-            boolean ignoresCase = holds(connection, "'a' LIKE 'A'");
-            add(connection, "like", 2, flags, call -> patterns.like(call, ignoresCase));
-            add(connection, "like", 3, flags, call -> patterns.like(call, ignoresCase));
-        }
-        if (!kept.contains("glob")) {
-            add(connection, "glob", 2, flags, patterns::glob);
-        }
-    }
-
-    private static boolean holds(Connection connection, String condition) throws SQLException {
-        try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery("SELECT " + condition)) {
-            return row.getBoolean(1);
-        }
-    }
-
-    public boolean hasNativePatterns() {
-        return !patternsReplaced;
     }
 
     public boolean hasNativeSearch() {

@@ -6,17 +6,13 @@ import io.quorlite.internal.command.SqlTransaction;
 import io.quorlite.internal.command.SqlValue;
 import io.quorlite.internal.sql.common.ResultHash;
 import io.quorlite.internal.sql.common.SqlFailure;
-import io.quorlite.internal.sql.common.SqliteError;
 import io.quorlite.internal.sql.function.SqlExtensions;
-import io.quorlite.internal.sql.statement.ReservedNames;
 import io.quorlite.internal.sql.statement.RowSink;
-import io.quorlite.internal.sql.statement.SqlRows;
 import io.quorlite.internal.sql.statement.SqlWriter;
 import io.quorlite.internal.sql.statement.StatementOutcome;
 import io.quorlite.internal.sql.statement.StatementTraits;
 import io.quorlite.jdbc.session.Column;
 import io.quorlite.jdbc.session.internal.SqlTokens;
-import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -29,10 +25,6 @@ import org.jspecify.annotations.Nullable;
  * Not thread-safe.
  */
 public final class StatementRecorder {
-    private static final String TABLES = "SELECT '\"' || replace(name, '\"', '\"\"') || '\"' FROM sqlite_schema"
-            + " WHERE type = 'table' AND name NOT LIKE 'sqlite\\_%' ESCAPE '\\' AND name <> '" + ReservedNames.PREFIX
-            + "' ORDER BY name";
-
     public static final int STATEMENTS_MAX = 100_000;
     public static final long BYTES_MAX = 8 << 20;
 
@@ -73,20 +65,6 @@ public final class StatementRecorder {
         return SqlFailure.refused(feature + " is not supported" + UNTIL_FINALIZED);
     }
 
-    /** Returns the quoted names of the user's tables, sorted by name. */
-    private static List<String> tables(SqlWriter writer) throws SqlFailure {
-        RowSink.Buffer names = new RowSink.Buffer();
-        try {
-            writer.run(TABLES, List.of(), names);
-        } catch (SQLException e) {
-            throw SqliteError.of(e).failure();
-        }
-        SqlRows rows = names.rows();
-        return rows == null
-                ? List.of()
-                : rows.rows().stream().map(row -> String.valueOf(row[0])).toList();
-    }
-
     /** Returns the statements to run in place of a client's statement, or null if it can run as it is. */
     public static @Nullable List<String> substitutes(StatementTraits traits, SqlWriter writer) throws SqlFailure {
         List<String> words = SqlTokens.first(traits.sql(), 3);
@@ -95,7 +73,9 @@ public final class StatementRecorder {
                         || words.get(1).equals(";")
                         || words.size() == 2 && SqlTokens.unquoted(words.get(1)).equalsIgnoreCase("main"));
         if (analyzesAll) { // name each table: SQLite's own order can differ between members
-            return tables(writer).stream().map(table -> "ANALYZE main." + table).toList();
+            return writer.tables().stream()
+                    .map(table -> "ANALYZE main." + table)
+                    .toList();
         }
         if (traits.isPragma("incremental_vacuum") && !traits.sql().equals(StatementTraits.INCREMENTAL_VACUUM)) {
             return List.of(

@@ -45,7 +45,6 @@ public final class FileLimit {
     private final long unlimited;
     private final LongSupplier committedBytes;
     private boolean on;
-    private long clientPages = -1; // the limit of the running client's statement; -1 if it has none
     private boolean limitedByDisk;
     private boolean reserving; // whether the reservation includes a share for the running statement
     private Use use = Use.GROWTH;
@@ -101,15 +100,7 @@ public final class FileLimit {
         limitedByDisk = onDisk < inQuota;
         long bytes = Math.min(onDisk, inQuota);
         if (bytes != Long.MAX_VALUE) {
-            clientPages = bytes / pageBytes;
-            pages(clientPages);
-        }
-    }
-
-    /** Sets the limit of the client's statement again, after a replay of the commit group has lifted it. */
-    public void restoreForClient() {
-        if (clientPages >= 0) {
-            pages(clientPages);
+            pages(bytes / pageBytes);
         }
     }
 
@@ -117,7 +108,6 @@ public final class FileLimit {
     public void endClient() {
         rejectionCheck = null;
         rejection = null;
-        clientPages = -1;
         limits.setUse(null);
         lift();
         if (reserving) {

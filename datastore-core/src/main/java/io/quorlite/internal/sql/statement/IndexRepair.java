@@ -6,7 +6,6 @@ import static io.quorlite.internal.sql.statement.ImportCheck.texts;
 
 import io.quorlite.internal.sql.common.SqlFailure;
 import io.quorlite.internal.sql.common.SqliteError;
-import io.quorlite.internal.sql.common.StatementAllowance;
 import io.quorlite.internal.sql.common.StatementLimits;
 import io.quorlite.internal.sql.function.CollationGuard;
 import io.quorlite.internal.support.Loggers;
@@ -167,7 +166,7 @@ final class IndexRepair {
     }
 
     private void reindex(Statement statement, String index) throws SQLException {
-        limits.begin(StatementAllowance.unreserved());
+        limits.begin(StatementLimits.VALUE_BYTES_MAX);
         collations.beforeStep();
         try {
             statement.execute("REINDEX main." + quoted(index, "\""));

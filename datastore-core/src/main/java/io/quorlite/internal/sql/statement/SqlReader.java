@@ -7,7 +7,6 @@ import io.quorlite.internal.sql.common.OwnCommits;
 import io.quorlite.internal.sql.common.SessionMemory;
 import io.quorlite.internal.sql.common.SqlFailure;
 import io.quorlite.internal.sql.common.SqliteError;
-import io.quorlite.internal.sql.common.StatementAllowance;
 import io.quorlite.internal.sql.common.StatementLimits;
 import io.quorlite.internal.sql.common.TransactionRandom;
 import io.quorlite.internal.sql.function.CollationGuard;
@@ -16,7 +15,6 @@ import io.quorlite.internal.sql.function.NativeSearch;
 import io.quorlite.internal.sql.function.SqlExtensions;
 import io.quorlite.internal.sql.function.SqlFunctions;
 import io.quorlite.internal.sql.function.TimeFunction;
-import io.quorlite.jdbc.session.Column;
 import io.quorlite.jdbc.session.Description;
 import io.quorlite.jdbc.session.Request;
 import io.quorlite.jdbc.session.internal.LargeStack;
@@ -45,11 +43,7 @@ public final class SqlReader implements StatementExecutor, AutoCloseable {
      */
     private static final long FIRST_PAGE_BYTES = 1 << 20;
 
-    /** The number of checks after which a cancelled query is interrupted, together with the other open cursors. */
-    private static final int INTERRUPT_AFTER_CHECKS = 2;
-
     private final SQLiteConnection connection;
-    private final SqlExtensions extensions;
     private final DeterministicContext context = new DeterministicContext();
     private final SqlFunctions functions;
     private final StatementClassifier classifier;
@@ -62,7 +56,6 @@ public final class SqlReader implements StatementExecutor, AutoCloseable {
     private final PreparedStatement rollback;
     private boolean begun;
     private boolean replayable;
-    private int openCursors;
     private long state = ChangeCounter.UNKNOWN; // the data version of the open read transaction, if it can be reused
     private long sequence;
     private TransactionRandom random = new TransactionRandom(() -> 0); // replaced before a client's statement runs
@@ -71,11 +64,9 @@ public final class SqlReader implements StatementExecutor, AutoCloseable {
     private long cancelledChecks; // guarded by context
     private volatile boolean
             interruptRequested; // whether to interrupt the running query; written while synchronized on context
-    private final BooleanSupplier cancelled = () -> interruptRequested;
 
     public SqlReader(SQLiteConnection connection, SqlExtensions extensions) throws SQLException {
         this.connection = connection;
-        this.extensions = extensions;
         connection.setLimit(SQLiteLimits.SQLITE_LIMIT_ATTACHED, 0);
         connection.setLimit(SQLiteLimits.SQLITE_LIMIT_LENGTH, StatementLimits.VALUE_BYTES_MAX);
         SqlWriter.configure(connection);
@@ -106,7 +97,7 @@ public final class SqlReader implements StatementExecutor, AutoCloseable {
         dates = new DatabaseDates(connection);
         takeSnapshot = connection.prepareStatement("SELECT 1 FROM sqlite_schema LIMIT 0");
         stack = new StackGuard(connection);
-        context.setLimits(limits, cancelled);
+        context.setLimits(limits, () -> interruptRequested);
         begin = connection.prepareStatement("BEGIN");
         rollback = connection.prepareStatement("ROLLBACK");
     }
@@ -125,7 +116,7 @@ public final class SqlReader implements StatementExecutor, AutoCloseable {
         requireTransaction();
         replaceSearchIf(() -> NativeSearch.mayBeSlow(sql));
         try {
-            limits.begin(StatementAllowance.unreserved());
+            limits.begin(StatementLimits.VALUE_BYTES_MAX);
             try {
                 return classifier.traits(sql);
             } finally {
@@ -255,11 +246,6 @@ public final class SqlReader implements StatementExecutor, AutoCloseable {
         }
     }
 
-    /** Returns whether SQLite can still use an index for {@code LIKE} and {@code GLOB}. */
-    boolean hasNativePatterns() {
-        return functions.hasNativePatterns();
-    }
-
     private List<SqlValue> bindable(StatementTraits traits, List<SqlValue> parameters) throws SqlFailure {
         replaceSearchIf(() -> NativeSearch.mayBeSlow(traits.sql(), parameters));
         return statements.bindable(traits, parameters);
@@ -330,66 +316,42 @@ public final class SqlReader implements StatementExecutor, AutoCloseable {
     private @Nullable SqlRows beginQuery(StatementTraits traits, List<SqlValue> parameters, long nowMillis)
             throws SqlFailure {
         List<SqlValue> bound = bindable(traits, parameters);
-        StatementAllowance allowance = new StatementAllowance(traits.demand(), bound, openCursors);
-        openCursors++;
-        UnreadRows unread = new UnreadRows(this, traits, bound, allowance, nowMillis, random.ofNextStreamedQuery());
+        LongSupplier numbers = random.ofNextStreamedQuery();
+        Optional<PreparedStatements.Open> query = run(
+                traits,
+                nowMillis,
+                numbers,
+                () -> Optional.ofNullable(statements.open(traits.sql(), bound, limits.account())));
+        if (query.isEmpty()) {
+            return null;
+        }
+        UnreadRows unread = new UnreadRows(this, traits, query.get(), nowMillis, numbers);
         List<@Nullable Object[]> first = unread.read(Integer.MAX_VALUE, FIRST_PAGE_BYTES);
-        List<Column> columns = unread.columns();
-        return columns == null ? null : new SqlRows(columns, first, unread.isAtEnd() ? null : unread);
-    }
-
-    /** Starts a query within {@link #run}. Returns null if the statement has no result set. */
-    PreparedStatements.@Nullable Open open(String sql, List<SqlValue> parameters) throws SQLException {
-        return statements.open(sql, parameters, limits.account());
-    }
-
-    /** Notes that an {@link UnreadRows} of this connection was closed. */
-    void cursorClosed() {
-        openCursors--;
-    }
-
-    /** Sets the time and the random numbers that the running query sees. */
-    void setContext(long nowMillis, LongSupplier numbers) {
-        context.setForQuery(nowMillis, numbers);
+        return new SqlRows(unread.columns(), first, unread.isAtEnd() ? null : unread);
     }
 
     /**
      * A piece of work on a query, such as starting it or reading rows, that {@link SqlReader#run} runs under the
-     * resource limits. After an {@link SQLException}, it must be able to start over.
+     * resource limits.
      */
     interface Query<T> {
-        T run() throws SQLException, SqlFailure;
+        T run() throws SQLException;
     }
 
     /**
      * Runs {@code query}, which starts an SQL query or reads its rows, under the memory and temporary file limits for
-     * client statements. Runs it again while {@code allowance} can rise. Another thread may {@link #interrupt} it.
+     * client statements. Another thread may {@link #interrupt} it.
      */
-    <T> T run(StatementAllowance allowance, Query<T> query) throws SqlFailure {
+    <T> T run(StatementTraits traits, long nowMillis, LongSupplier numbers, Query<T> query) throws SqlFailure {
         requireTransaction();
+        context.setForQuery(nowMillis, numbers);
         setRunning(true);
         try {
-            long usedBytes = limits.account().usedBytes();
-            while (true) {
-                allowance.reserve(cancelled);
-                limits.begin(allowance);
-                try {
-                    return query.run();
-                } catch (SQLException e) {
-                    if (!allowance.raise(SqliteError.of(e))) {
-                        throw e;
-                    }
-                } finally {
-                    limits.end();
-                }
-                limits.account().settle(usedBytes);
-                if (interruptRequested) {
-                    throw SqlFailure.cancelled();
-                }
-                if (allowance.replacesPatterns()) {
-                    functions.replacePatterns(connection, extensions.names(), false);
-                    statements.invalidate();
-                }
+            limits.begin(traits.valueBytesMax());
+            try {
+                return query.run();
+            } finally {
+                limits.end();
             }
         } catch (SessionMemory.LimitException e) {
             throw e.failure();
@@ -420,15 +382,11 @@ public final class SqlReader implements StatementExecutor, AutoCloseable {
         if (traits.role() == StatementTraits.Role.SAVEPOINT) {
             state = ChangeCounter.UNKNOWN; // another client must not reuse a transaction with this client's savepoint
         }
-        RowSink.Buffer resultRows;
-        try (StatementAllowance allowance = new StatementAllowance(traits.demand(), bound, openCursors)) {
-            resultRows = run(allowance, () -> {
-                setContext(nowMillis, random.ofQuery(ordinal));
-                RowSink.Buffer rows = new RowSink.Buffer(limits.account());
-                statements.run(traits.sql(), bound, rows);
-                return rows;
-            });
-        }
+        RowSink.Buffer resultRows = new RowSink.Buffer(limits.account());
+        run(traits, nowMillis, random.ofQuery(ordinal), () -> {
+            statements.run(traits.sql(), bound, resultRows);
+            return true;
+        });
         if (resultRows.isTooLarge()) {
             throw RowSink.Buffer.tooLarge();
         }
@@ -470,19 +428,11 @@ public final class SqlReader implements StatementExecutor, AutoCloseable {
     }
 
     /**
-     * Returns how often this method was called since the running query's cancellation. Interrupts a query whose rows
-     * are slow, because SQLite calls the progress handler only after thousands of rows. May be called from any thread.
+     * Returns how often this method was called since the running query's cancellation. May be called from any thread.
      */
     long checkCancelled() {
         synchronized (context) {
-            if (interruptRequested && ++cancelledChecks >= INTERRUPT_AFTER_CHECKS) {
-                try {
-                    connection.getDatabase().interrupt();
-                } catch (SQLException e) {
-                    // Safe to ignore: the next check retries, and a query that keeps running is reported as hung.
-                }
-            }
-            return cancelledChecks;
+            return interruptRequested ? ++cancelledChecks : 0;
         }
     }
 

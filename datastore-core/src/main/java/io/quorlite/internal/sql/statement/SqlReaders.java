@@ -252,10 +252,7 @@ public final class SqlReaders implements AutoCloseable {
         synchronized (idle) {
             ofTransaction = heldByTransactions.contains(connection);
             borrowed.remove(connection);
-            surplus = !usable
-                    || closed
-                    || !connection.reader().hasNativePatterns()
-                    || idleCount(connection.reader().isReplayable()) >= IDLE_MAX;
+            surplus = !usable || closed || idleCount(connection.reader().isReplayable()) >= IDLE_MAX;
             surplus |= !surplus
                     // Check again under the lock: a commit that began since the first check has ended the read
                     // transactions of idle connections only, not this one's.

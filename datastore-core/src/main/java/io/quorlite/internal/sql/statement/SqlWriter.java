@@ -40,6 +40,10 @@ public final class SqlWriter implements AutoCloseable {
 
     private static final String SAVEPOINT = ReservedNames.PREFIX;
 
+    private static final String TABLES = "SELECT '\"' || replace(name, '\"', '\"\"') || '\"' FROM sqlite_schema"
+            + " WHERE type = 'table' AND name NOT LIKE 'sqlite\\_%' ESCAPE '\\' AND name <> '" + ReservedNames.PREFIX
+            + "' ORDER BY name";
+
     private static final String DEFERRED_KEYS =
             "SELECT EXISTS(SELECT 1 FROM sqlite_schema WHERE sql LIKE '%DEFERRED%')";
 
@@ -127,16 +131,6 @@ public final class SqlWriter implements AutoCloseable {
         execute(connection, "PRAGMA recursive_triggers = OFF");
         execute(connection, "PRAGMA temp_store = FILE"); // sorting an index may need more than the available memory
         execute(connection, "PRAGMA synchronous = NORMAL");
-    }
-
-    /** Makes {@code LIKE} and {@code GLOB} interruptible, and keeps SQLite from using an index for them. */
-    public void replacePatterns() throws SQLException {
-        functions.replacePatterns(connection, extensions.names(), true);
-        statements.invalidate();
-    }
-
-    public boolean hasNativePatterns() {
-        return functions.hasNativePatterns();
     }
 
     public StatementTraits traits(String sql) throws SqlFailure {
@@ -544,6 +538,20 @@ public final class SqlWriter implements AutoCloseable {
      */
     public void interrupt() throws SQLException {
         deadline.interrupt();
+    }
+
+    /** Returns the quoted names of the user's tables, sorted by name. */
+    public List<String> tables() throws SqlFailure {
+        RowSink.Buffer names = new RowSink.Buffer();
+        try {
+            run(TABLES, List.of(), names);
+        } catch (SQLException e) {
+            throw SqliteError.of(e).failure();
+        }
+        SqlRows rows = names.rows();
+        return rows == null
+                ? List.of()
+                : rows.rows().stream().map(row -> String.valueOf(row[0])).toList();
     }
 
     /** Returns whether the database has no tables, views or other objects of a client. */

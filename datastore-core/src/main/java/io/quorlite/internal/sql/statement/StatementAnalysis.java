@@ -83,14 +83,9 @@ final class StatementAnalysis {
 
     private static final int NO_CURSOR = -1;
 
-    /** The cursor of a {@link ValueLocation} that is a parameter. */
-    private static final int PARAMETERS = -2;
-
     private final Set<ValueLocation> computed = new HashSet<>();
     private final Map<ValueLocation, ValueLocation> firstCopies = new HashMap<>();
-    private final Set<ValueLocation> rows = new HashSet<>();
     private int programs;
-    private int matches;
     private boolean setsRowid;
     private boolean updatesRows;
     private boolean writes;
@@ -172,21 +167,15 @@ final class StatementAnalysis {
     private void countValues(ResultSet instruction) throws SQLException {
         switch (instruction.getString(2)) {
             case "Function", "PureFunc", "AggStep" -> {
-                String function = name(instruction.getString(6));
-                matches += function.equals("like") || function.equals("glob") ? 1 : 0;
-                if (!SMALL_RESULTS.contains(function)) {
+                if (!SMALL_RESULTS.contains(name(instruction.getString(6)))) {
                     computed.add(register(instruction.getInt(5)));
                 }
             }
             case "Concat" -> computed.add(register(instruction.getInt(5)));
-            case "Column", "VColumn" -> {
-                rows.add(new ValueLocation(programs, instruction.getInt(3), 0));
+            case "Column", "VColumn" ->
                 copied(
                         new ValueLocation(programs, instruction.getInt(3), instruction.getInt(4)),
                         register(instruction.getInt(5)));
-            }
-            case "Variable" ->
-                copied(new ValueLocation(programs, PARAMETERS, instruction.getInt(3)), register(instruction.getInt(4)));
             case "Copy" -> {
                 for (int i = instruction.getInt(5); i >= 0; i--) {
                     copied(register(instruction.getInt(3) + i), register(instruction.getInt(4) + i));
@@ -201,8 +190,8 @@ final class StatementAnalysis {
     }
 
     /**
-     * Records a bytecode instruction that copies a value, for {@link #heldValues}. The first copy of each value is not
-     * counted, because one copy of every column takes no more memory than the row itself.
+     * Records a bytecode instruction that copies a value, for {@link #computedValues}. The first copy of each value is
+     * not counted, because one copy of every column takes no more memory than the row itself.
      */
     private void copied(ValueLocation from, ValueLocation to) {
         if (!firstCopies.computeIfAbsent(from, unused -> to).equals(to)) {
@@ -211,16 +200,11 @@ final class StatementAnalysis {
     }
 
     /**
-     * Returns how many potentially large values the statement may hold in memory at the same time: one row of each
-     * table that it reads, and the values that it computes or duplicates. Used to limit the size of each.
+     * Returns how many potentially large values the statement may compute or duplicate and hold in memory at the same
+     * time. Used to limit the size of each.
      */
-    int heldValues() {
-        return rows.size() + computed.size();
-    }
-
-    /** Returns the number of {@code LIKE} and {@code GLOB} calls in the bytecode. */
-    int matches() {
-        return matches;
+    int computedValues() {
+        return computed.size();
     }
 
     private void fails(int how) {

@@ -65,7 +65,7 @@ public final class WriterDeadline {
     }
 
     /** Returns whether the running statement was interrupted or has timed out. */
-    public synchronized boolean isCancelled() {
+    synchronized boolean isCancelled() {
         return interrupted || (!replaying && isOverdue());
     }
 

@@ -7,7 +7,6 @@ import io.quorlite.internal.sql.common.SeededRandom;
 import io.quorlite.internal.sql.common.SessionMemory;
 import io.quorlite.internal.sql.common.SqlFailure;
 import io.quorlite.internal.sql.common.SqliteError;
-import io.quorlite.internal.sql.common.StatementAllowance;
 import io.quorlite.internal.sql.legacy.StatementRecorder;
 import io.quorlite.internal.sql.pages.FileImage;
 import io.quorlite.internal.sql.statement.DatabaseDates;
@@ -70,7 +69,6 @@ public final class LeaderTransaction implements StatementExecutor {
     private final TransactionTranscript transcript;
     private final ForeignKeySwitch foreignKeys;
     private final LiquibaseGuard liquibaseGuard;
-    private final StatementReruns reruns;
 
     private DateRecording dates;
     private Mode mode = Mode.FIRST_RUN;
@@ -93,7 +91,6 @@ public final class LeaderTransaction implements StatementExecutor {
         this.transcript = transcript;
         this.foreignKeys = new ForeignKeySwitch(writer, group, transcript.guardsDrops());
         this.liquibaseGuard = new LiquibaseGuard(writer);
-        this.reruns = new StatementReruns(writer, transcript);
         this.sessionState = transcript.sessionState();
         this.dates = newDateRecording();
     }
@@ -173,7 +170,9 @@ public final class LeaderTransaction implements StatementExecutor {
         return changed;
     }
 
-    /** Returns whether the transaction may have changed the schema, so that a rollback invalidates the caches. */
+    /**
+     * Returns whether the transaction may have changed the schema, so that a rollback invalidates cached statements.
+     */
     boolean hasChangedSchema() {
         return changedSchema;
     }
@@ -215,21 +214,11 @@ public final class LeaderTransaction implements StatementExecutor {
         }
         List<SqlValue> bound = writer.bindable(traits, parameters);
         boolean isQuery = traits.role() == Role.QUERY;
-        try (StatementAllowance allowance = reruns.allowance(traits, bound, recorder != null)) {
-            long usedBytes = writer.limits().account().usedBytes();
-            while (true) {
-                if (!isQuery) {
-                    beforeChange(traits);
-                }
-                SqlResult result = isQuery
-                        ? query(traits, bound, allowance, nowMillis, ordinal)
-                        : change(traits, bound, allowance, nowMillis);
-                if (result != null) {
-                    return result;
-                }
-                writer.limits().account().settle(usedBytes);
-                reruns.beforeRerun(allowance);
+        try {
+            if (!isQuery) {
+                beforeChange(traits);
             }
+            return isQuery ? query(traits, bound, nowMillis, ordinal) : change(traits, bound, nowMillis);
         } catch (SQLException e) {
             SqliteError error = SqliteError.of(e);
             SqlFailure limit = writer.limits().explain(error);
@@ -257,7 +246,7 @@ public final class LeaderTransaction implements StatementExecutor {
         }
         DatabaseDates.Form assigned = DatabaseDates.assignedBy(traits);
         if (assigned != null) {
-            changeInternally(assigned.dropOther());
+            change(assigned.dropOther(), List.of(), group.timeMillis());
         }
     }
 
@@ -311,7 +300,7 @@ public final class LeaderTransaction implements StatementExecutor {
             foreignKeys.requireValidKeys(this);
             liquibaseGuard.beforeCommit();
             if (wroteVirtualTable && changed) {
-                changeInternally(FLUSH);
+                change(FLUSH, List.of(), group.timeMillis());
             }
             publishStatistics();
             if (versionBeforeEdit != null) {
@@ -319,7 +308,7 @@ public final class LeaderTransaction implements StatementExecutor {
             }
             DatabaseDates.Form form = dates.pending();
             if (changed && form != DatabaseDates.Form.NONE && group.replacement() == null) {
-                changeInternally(form.create());
+                change(form.create(), List.of(), group.timeMillis());
             }
         } catch (SQLException e) {
             rolledBack = true;
@@ -374,27 +363,18 @@ public final class LeaderTransaction implements StatementExecutor {
         changed = true;
     }
 
-    /** Runs a query. Returns null if it must run again with the raised allowance. */
-    private @Nullable SqlResult query(
-            StatementTraits traits,
-            List<SqlValue> parameters,
-            StatementAllowance allowance,
-            long nowMillis,
-            int ordinal)
+    private SqlResult query(StatementTraits traits, List<SqlValue> parameters, long nowMillis, int ordinal)
             throws SQLException, SqlFailure {
         writer.restoreSessionState(traits.readsSessionState() ? sessionState : null);
         writer.context().setForQuery(nowMillis, transcript.random().ofQuery(ordinal));
         RowSink.Buffer resultRows = new RowSink.Buffer(writer.limits().account());
+        beginStatement(traits);
         try {
-            beginStatement(allowance);
             writer.run(traits.sql(), parameters, resultRows);
         } catch (SQLException e) {
             SqliteError error = SqliteError.of(e);
             if (error.isMachineSpecific()) {
                 throw e;
-            }
-            if (mode != Mode.RESTORATION && reruns.raise(allowance, error)) {
-                return null;
             }
             throw Objects.requireNonNullElseGet(writer.limits().explain(error), error::failure);
         } finally {
@@ -406,13 +386,12 @@ public final class LeaderTransaction implements StatementExecutor {
         return new SqlResult(resultRows.rows(), 0, sessionState.lastRowid());
     }
 
-    private void beginStatement(StatementAllowance allowance) throws SQLException, SqlFailure {
+    private void beginStatement(StatementTraits traits) throws SQLException {
         if (mode == Mode.RESTORATION) {
             writer.deadline().beginReplay();
         } else {
+            writer.limits().begin(traits.valueBytesMax());
             writer.setInterruptible(true);
-            allowance.reserve(writer.deadline()::isCancelled);
-            writer.limits().begin(allowance);
         }
     }
 
@@ -421,13 +400,7 @@ public final class LeaderTransaction implements StatementExecutor {
         writer.limits().end();
     }
 
-    private void changeInternally(StatementTraits traits) throws SQLException, SqlFailure {
-        change(traits, List.of(), StatementAllowance.unreserved(), group.timeMillis());
-    }
-
-    /** Runs a statement that is not a query. Returns null if it was undone to run again with the raised allowance. */
-    private @Nullable SqlResult change(
-            StatementTraits traits, List<SqlValue> parameters, StatementAllowance allowance, long nowMillis)
+    private SqlResult change(StatementTraits traits, List<SqlValue> parameters, long nowMillis)
             throws SQLException, SqlFailure {
         if ((traits.writesVirtualTable() || traits.createsVirtualTable())
                 && writer.extensions().hasLibraries()) {
@@ -454,12 +427,8 @@ public final class LeaderTransaction implements StatementExecutor {
         Set<String> largePages =
                 traits.configuresFullText() ? Fts5Guard.tablesWithLargePages(writer.connection()) : null;
         RowSink.Buffer resultRows = new RowSink.Buffer(writer.limits().account());
-        RowSink sink = statements == null ? resultRows : statements.hashing(resultRows);
-        StatementOutcome outcome = run(traits, parameters, allowance, nowMillis, sink);
-        if (outcome == null) {
-            undoForRerun();
-            return null;
-        }
+        StatementOutcome outcome =
+                run(traits, parameters, nowMillis, statements == null ? resultRows : statements.hashing(resultRows));
         SqliteError error = outcome.error();
         SqlFailure limit = error == null ? null : writer.limits().explain(error);
         if (limit != null || resultRows.isTooLarge()) {
@@ -517,39 +486,20 @@ public final class LeaderTransaction implements StatementExecutor {
         return tables;
     }
 
-    private void undoForRerun() throws SQLException, SqlFailure {
-        if (!reruns.undoWrite()) {
-            SqlFailure failure = undoStatement(SqlFailure.conflict("cannot replay the transaction; retry it"));
-            if (rolledBack || failure.kind() == SqlFailure.Kind.CANCELLED) {
-                throw failure;
-            }
-        }
-    }
-
-    /** Returns null if the statement has exceeded a limit that was then raised. */
-    private @Nullable StatementOutcome run(
-            StatementTraits traits,
-            List<SqlValue> parameters,
-            StatementAllowance allowance,
-            long nowMillis,
-            RowSink sink)
-            throws SQLException, SqlFailure {
+    private StatementOutcome run(StatementTraits traits, List<SqlValue> parameters, long nowMillis, RowSink sink)
+            throws SQLException {
         writer.restoreSessionState(traits.readsSessionState() || traits.rowid() == Rowid.DEPENDS ? sessionState : null);
         writer.context()
                 .setForWrite(
                         nowMillis,
                         recorder == null
-                                ? transcript.random().ofWrite(writes)
-                                : SeededRandom.ofStatement(transcript.seed(), writes),
+                                ? transcript.random().ofWrite(writes++)
+                                : SeededRandom.ofStatement(transcript.seed(), writes++),
                         traits.clockFreeFunctions(),
                         recorder != null);
+        beginStatement(traits);
         try {
-            beginStatement(allowance);
-            StatementOutcome outcome = mode == Mode.RESTORATION
-                    ? writer.write(traits.sql(), parameters, sink, traits.countsChanges())
-                    : reruns.write(traits, parameters, allowance, sink);
-            writes += outcome == null ? 0 : 1;
-            return outcome;
+            return writer.write(traits.sql(), parameters, sink, traits.countsChanges());
         } finally {
             endStatement();
         }
@@ -575,7 +525,8 @@ public final class LeaderTransaction implements StatementExecutor {
         }
         if (traits.createsVirtualTable() && succeeded && recorder == null) {
             // SQLite reports a ROLLBACK TO to a new virtual table only after the table has seen a savepoint. A
-            // full-text table would otherwise keep its buffered rows, and fail the commit group's later statements.
+            // full-text
+            // table would otherwise keep its buffered rows, and fail every later statement of the commit group.
             writer.savepoint();
             writer.release();
         }

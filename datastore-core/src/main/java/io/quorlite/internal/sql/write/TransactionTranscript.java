@@ -52,7 +52,6 @@ public final class TransactionTranscript {
     private OwnCommits ownCommits = OwnCommits.NONE;
     private int count;
     private boolean replayable = true;
-    private boolean rerun;
     private volatile String preemption = "";
 
     /**
@@ -181,15 +180,6 @@ public final class TransactionTranscript {
             }
         }
         return true;
-    }
-
-    /** Notes that a write had to run again with a higher allowance, as it will in a replay. */
-    void noteRerun() {
-        rerun = true;
-    }
-
-    boolean hasRerun() {
-        return rerun;
     }
 
     /** Returns whether all statements are recorded, so that the transaction can be replayed. */

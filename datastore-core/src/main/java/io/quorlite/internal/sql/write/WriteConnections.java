@@ -44,17 +44,7 @@ final class WriteConnections {
     }
 
     /** Selects the connection for a new commit group: the session's own if it has one, and otherwise the shared one. */
-    SqlWriter activate(DedicatedConnection session) throws SQLException {
-        if (!shared.hasNativePatterns()) { // only a new connection can use an index for LIKE and GLOB again
-            SqlWriter replaced = shared;
-            shared = LargeStack.call(opener::open);
-            active = shared;
-            LargeStack.run(replaced::close);
-        }
-        return select(session);
-    }
-
-    private synchronized SqlWriter select(DedicatedConnection session) {
+    synchronized SqlWriter activate(DedicatedConnection session) {
         SqlWriter own = session.writer;
         if (own != null) {
             inUse = session;

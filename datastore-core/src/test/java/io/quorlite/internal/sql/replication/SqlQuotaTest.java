@@ -62,11 +62,6 @@ class SqlQuotaTest {
         assertThat(rows("app")).isEqualTo(1_001);
     }
 
-    @Test
-    void quotaLimitsStatementThatRunsAgainForALargeValue() throws Exception {
-        assertFull("app", "INSERT INTO t(b) VALUES (zeroblob(10000000))");
-    }
-
     /** A file that has grown keeps counting against the quota until it is vacuumed. */
     @Test
     void vacuumFreesQuotaForOtherDatabases() throws Exception {

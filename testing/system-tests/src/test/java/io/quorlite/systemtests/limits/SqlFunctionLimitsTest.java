@@ -3,11 +3,11 @@ package io.quorlite.systemtests.limits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.systemtests.limits.FunctionCall.Delivery;
+import io.quorlite.testing.Effort;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.Hunt;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.Seeds;
-import java.io.IOException;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.PreparedStatement;
@@ -17,12 +17,9 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Queue;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -38,23 +35,12 @@ class SqlFunctionLimitsTest {
     private static final int BYTES_MAX = (64 << 20) - 4096;
 
     private static final int BYTES_MIN = 64 << 10;
-
-    /** A size at which quadratic time or memory shows, but linear work takes milliseconds. */
-    private static final int SCREENING_BYTES = 1 << 20;
-
-    /** The number of clients that screen calls. With more, calls would time out before they reach their function. */
-    private static final int SCREENING_CLIENTS = 2;
-
-    private static final int SCREENING_ROUND = 100;
-    private static final int QUERY_TIMEOUT_SECONDS = 1;
-
-    /** The limit on the node's physical memory: its heap, the JVM, and the values of all statements. */
-    private static final long RESIDENT_BYTES_MAX = 1536L << 20;
+    private static final int QUERY_TIMEOUT_SECONDS = 3;
 
     /** The time after which a statement counts as ignoring its timeout. */
     private static final int HUNG_MILLIS = 25_000;
 
-    private final Set<String> findings = ConcurrentHashMap.newKeySet();
+    private final Set<String> hung = ConcurrentHashMap.newKeySet();
     private SmallNode node;
     private List<FunctionCall> calls;
 
@@ -73,68 +59,23 @@ class SqlFunctionLimitsTest {
 
     @Test
     void withstandsSampleOfCalls() throws Exception {
-        for (String sample : List.of(
-                "date.* UNICODE as argument 1.*",
-                "json_array_length.* UNICODE as argument 2.*",
-                "strftime.* FORMAT as argument 1.*")) {
+        for (String sample : List.of("date.* UNICODE as argument 1.*", "strftime.* FORMAT as argument 1.*")) {
             FunctionCall call = select(sample).get(0);
             // A query outside a transaction uses SQLite's own date functions.
-            FunctionCall write = new FunctionCall(call.function(), call.shape(), Delivery.WRITE, call.query());
-            node.assertWithstands(write.toString(), number -> send(connect(number), write, BYTES_MAX));
+            assertWithstands(List.of(new FunctionCall(call.function(), call.shape(), Delivery.WRITE, call.query())));
         }
-        assertThat(findings).isEmpty();
-    }
-
-    @Test
-    void limitsNativeMemoryOfAllClientsTogether() throws Exception {
-        // SQLite computes the values of a row without checking for an interrupt.
-        String query = "SELECT length(max(" + "printf('%.*c', ?1 + random() % 2, 'a'), ".repeat(7) + "'')) AS v";
-        for (Delivery delivery : List.of(Delivery.READ, Delivery.WRITE)) {
-            FunctionCall call = new FunctionCall("max", "seven large values", delivery, query);
-            node.assertServes(call.toString(), number -> send(connect(number), call, 50 << 20));
-        }
-        assertThat(findings).isEmpty();
     }
 
     @Test
     @Hunt
-    void withstandsEveryCall() throws Exception {
-        Queue<FunctionCall> left = new ConcurrentLinkedQueue<>(selected());
-        List<String> failures = new ArrayList<>();
-        while (!left.isEmpty()) {
-            hunt("the next of " + left.size() + " calls", failures, number -> {
-                for (int i = 0; number < SCREENING_CLIENTS && i < SCREENING_ROUND && findings.isEmpty(); i++) {
-                    FunctionCall call = left.poll();
-                    if (call != null) {
-                        send(connect(number), call, SCREENING_BYTES).close();
-                    }
-                }
-                return null;
-            });
-        }
-        assertThat(failures).isEmpty();
-        node.assertMemoryReturns("all calls");
+    void withstandsTheSameCallFromAllClients() throws Exception {
+        hunt(Effort.of(100), 1);
     }
 
-    /** Each client sends another call of the function, at the largest size. */
     @Test
     @Hunt
-    void withstandsEveryFunctionFromAllClients() throws Exception {
-        List<String> failures = new ArrayList<>();
-        for (List<FunctionCall> round : selected().stream()
-                .collect(Collectors.groupingBy(FunctionCall::function))
-                .values()) {
-            hunt(
-                    round.get(0).function() + "()",
-                    failures,
-                    number -> send(connect(number), round.get(number % round.size()), BYTES_MAX));
-        }
-        assertThat(failures).isEmpty();
-        node.assertMemoryReturns("all functions");
-    }
-
-    private List<FunctionCall> selected() {
-        return select(System.getProperty("test.calls", ".*"));
+    void withstandsAnotherCallFromEachClient() throws Exception {
+        hunt(Effort.of(100), SmallNode.CLIENTS);
     }
 
     private List<FunctionCall> select(String pattern) {
@@ -142,39 +83,43 @@ class SqlFunctionLimitsTest {
     }
 
     /** Continues on a new node after a failure, so that one run reports all its findings. */
-    private void hunt(String load, List<String> failures, SmallNode.Client client) throws Exception {
-        try {
-            node.assertServes(load, client);
-        } catch (AssertionError failure) {
-            findings.add(String.valueOf(failure.getMessage()));
+    private void hunt(int rounds, int callsPerRound) throws Exception {
+        List<FunctionCall> selected = select(System.getProperty("test.calls", ".*"));
+        List<String> findings = new ArrayList<>();
+        for (int from = 0; from < Math.min(selected.size(), rounds * callsPerRound); from += callsPerRound) {
+            try {
+                assertWithstands(selected.subList(from, Math.min(selected.size(), from + callsPerRound)));
+            } catch (AssertionError finding) {
+                findings.add(finding.getMessage());
+                hung.clear();
+                node.close();
+                node = SmallNode.start();
+            }
         }
-        if (!findings.isEmpty()) {
-            node.close();
-            failures.addAll(findings);
-            findings.clear();
-            node = SmallNode.start();
-        }
+        assertThat(findings).isEmpty();
     }
 
-    /** Sends the call with ever smaller values, until no limit on sizes rejects it. Returns the connection. */
-    private Connection send(Connection connection, FunctionCall call, int bytesMax) throws IOException {
-        for (int bytes = bytesMax; bytes >= BYTES_MIN; bytes /= 3) {
+    private void assertWithstands(List<FunctionCall> round) throws Exception {
+        node.assertWithstands(round.toString(), number -> send(round.get(number % round.size()), number));
+        assertThat(hung).as("calls that ignore their timeout").isEmpty();
+    }
+
+    /** Sends the call with ever smaller values, until no limit on sizes rejects it. Returns the open connection. */
+    private Connection send(FunctionCall call, int client) throws SQLException {
+        Connection connection = connect(client);
+        for (int bytes = BYTES_MAX; bytes >= BYTES_MIN; bytes /= 3) {
             try {
                 run(connection, call, bytes);
                 break;
             } catch (SQLException e) {
                 String state = Objects.requireNonNullElse(e.getSQLState(), "");
                 if (state.startsWith("08")) {
-                    findings.add(call + " got no response: " + e.getMessage());
+                    hung.add(call + ": " + e.getMessage());
                 }
                 if (!state.equals("54000")) {
                     break;
                 }
             }
-        }
-        long residentBytes = node.peakResidentBytes();
-        if (residentBytes > RESIDENT_BYTES_MAX) {
-            findings.add("the node had taken " + (residentBytes >> 20) + " MiB after " + call);
         }
         return connection;
     }
