@@ -3,6 +3,7 @@ package io.quorlite.internal.sql.statement;
 import io.quorlite.internal.command.SqlValue;
 import io.quorlite.internal.sql.common.ChangeCounter;
 import io.quorlite.internal.sql.common.SessionMemory;
+import io.quorlite.internal.sql.common.ShortErrors;
 import io.quorlite.internal.sql.common.SqlFailure;
 import io.quorlite.internal.sql.common.SqliteError;
 import io.quorlite.internal.sql.function.CollationGuard;
@@ -19,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.sqlite.SQLiteErrorCode;
-import org.sqlite.core.CoreStatement;
 import org.sqlite.core.SafeStmtPtr;
 
 /**
@@ -48,6 +48,7 @@ final class PreparedStatements {
     private static final class Prepared {
         final String sql;
         final PreparedStatement statement;
+        final SafeStmtPtr pointer;
         final int parameters;
         final boolean cacheable;
         final long generation;
@@ -61,12 +62,9 @@ final class PreparedStatements {
             this.generation = generation;
             this.statement = statement;
             this.parameters = statement.getParameterMetaData().getParameterCount();
+            this.pointer = ShortErrors.install(statement);
             // A PRAGMA may take effect when it is prepared, so it must be prepared for each execution.
             this.cacheable = sql.length() <= CACHED_LENGTH_MAX && !Pragma.isPragma(sql);
-        }
-
-        SafeStmtPtr pointer() {
-            return ((CoreStatement) statement).pointer;
         }
 
         /**
@@ -75,7 +73,7 @@ final class PreparedStatements {
          */
         List<Column> columns(ResultSet rows, long now) throws SQLException {
             if (now == ChangeCounter.UNKNOWN || schema != now) {
-                columns = ResultRowReader.columns(pointer(), rows.getMetaData());
+                columns = ResultRowReader.columns(pointer, rows.getMetaData());
                 schema = now;
             }
             return columns;
@@ -170,7 +168,7 @@ final class PreparedStatements {
             this.prepared = prepared;
             this.rows = prepared.statement.getResultSet();
             this.columns = prepared.columns(rows, schema);
-            this.reader = new ResultRowReader(prepared.pointer(), columns.size(), account);
+            this.reader = new ResultRowReader(prepared.pointer, columns.size(), account);
         }
 
         List<Column> columns() {
@@ -200,7 +198,7 @@ final class PreparedStatements {
     private void read(Prepared prepared, RowSink sink) throws SQLException {
         try (ResultSet rows = prepared.statement.getResultSet()) {
             List<Column> columns = prepared.columns(rows, schema);
-            ResultRowReader reader = new ResultRowReader(prepared.pointer(), columns.size(), sink);
+            ResultRowReader reader = new ResultRowReader(prepared.pointer, columns.size(), sink);
             sink.columns(columns);
             while (advance(rows)) {
                 sink.row(reader.row());
@@ -216,7 +214,7 @@ final class PreparedStatements {
         try {
             Prepared prepared = take(traits.sql());
             Description described =
-                    new Description(prepared.parameters, ResultRowReader.columns(prepared.pointer(), null));
+                    new Description(prepared.parameters, ResultRowReader.columns(prepared.pointer, null));
             release(prepared);
             return described;
         } catch (SQLException e) {

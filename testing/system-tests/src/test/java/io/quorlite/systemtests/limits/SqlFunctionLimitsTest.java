@@ -59,7 +59,10 @@ class SqlFunctionLimitsTest {
 
     @Test
     void withstandsSampleOfCalls() throws Exception {
-        for (String sample : List.of("date.* UNICODE as argument 1.*", "strftime.* FORMAT as argument 1.*")) {
+        for (String sample : List.of(
+                "date.* UNICODE as argument 1.*",
+                "json_array_length.* UNICODE as argument 2.*",
+                "strftime.* FORMAT as argument 1.*")) {
             FunctionCall call = select(sample).get(0);
             // A query outside a transaction uses SQLite's own date functions.
             assertWithstands(List.of(new FunctionCall(call.function(), call.shape(), Delivery.WRITE, call.query())));
