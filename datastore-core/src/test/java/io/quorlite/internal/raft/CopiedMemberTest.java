@@ -208,8 +208,17 @@ class CopiedMemberTest {
             assertThat(stoppedWhileStarting).hasStackTraceContaining("has lost committed writes");
         }
 
-        Polling.await("member 1 stops", () -> trio.replica(1).fatal != null);
-        assertThat(trio.replica(1).fatal).hasMessageContaining("has lost committed writes");
-        trio.replica(1).fatal = null;
+        // If an election has needed a second round, member 1 may have the higher term, and then the others stop.
+        List<FileReplica> replicas = List.of(trio.replica(1), trio.replica(2), trio.replica(3));
+        Polling.await("one history stops", () -> replicas.stream().anyMatch(replica -> replica.fatal != null));
+        for (int id = 1; id <= 3; id++) {
+            trio.raft(id).close();
+        }
+        for (FileReplica replica : replicas) {
+            if (replica.fatal != null) {
+                assertThat(replica.fatal).hasMessageContaining("has lost committed writes");
+                replica.fatal = null;
+            }
+        }
     }
 }
