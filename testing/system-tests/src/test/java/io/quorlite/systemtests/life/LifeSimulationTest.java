@@ -71,6 +71,8 @@ class LifeSimulationTest {
                 // pruning before the uploader has noticed a copy, and a power cut in the upload of a restore
                 "464844:LEFTOVER_INIT,BACKUP_PRUNE,FILE_ON_FRESH_HOST,RESTORE_TO_REVISION,COPY_AT_OTHER_ADDRESS",
                 "464838:SITE_LOST,SITE_LOST,COPY_AT_OTHER_ADDRESS,CLONE,SITE_LOST",
+                // a base backup of the original that supersedes a copy's segment
+                "614134",
                 // a copy of an embedded node with another advertised host
                 "15:COPY_AT_SAME_ADDRESS,COPY_AT_OTHER_ADDRESS"));
     }

@@ -47,6 +47,9 @@ record BackupTimeline(BackupTarget target, int number) {
     /** The folder of small objects that each name an older timeline whose cluster still ran after this one began. */
     private static final String OUTLIVED_BY = "outlived-by/";
 
+    /** The object that marks a timeline in which one cluster's base backup supersedes another cluster's segment. */
+    private static final String MIXED = "mixed";
+
     /** The folder of small objects that are each named after an older timeline and a log index; see {@link #covers}. */
     static final String COVERS = "covers/";
 
@@ -270,6 +273,14 @@ record BackupTimeline(BackupTarget target, int number) {
                 .toList();
     }
 
+    void putMixed() throws IOException {
+        putNamed(MIXED);
+    }
+
+    boolean isMixed() throws IOException {
+        return target.find(key(MIXED)).isPresent();
+    }
+
     void putOutlivedBy(int older) throws IOException {
         putNamed(indexed(OUTLIVED_BY, older));
     }
@@ -326,7 +337,7 @@ record BackupTimeline(BackupTarget target, int number) {
         delete(allNames(ChainLink.BASES).stream()
                 .filter(name -> name.startsWith(CONTINUED))
                 .toList());
-        delete(List.of(CA, HEAD_OF_RELEASE_03));
+        delete(List.of(CA, HEAD_OF_RELEASE_03, MIXED));
         delete(List.of(TargetMarker.NAME));
     }
 

@@ -207,6 +207,9 @@ record Branch(
                 continue; // the replay reports the error if it needs that segment
             }
         }
-        return null;
+        return timeline.isMixed()
+                ? "two clusters have written to timeline " + number()
+                        + ", as after a disk was cloned; its newest base backup lacks the changes of the other cluster"
+                : null;
     }
 }

@@ -94,6 +94,10 @@ record TimelineComparison(BackupContext context) {
                     difference = "its log does not have the entries of " + timeline.location(segment.name());
                 }
                 if (comparison == Comparison.DIFFERENT) {
+                    if (segment.lastIndex() <= tail.newestBaseIndex()
+                            && tail.newestBaseIndex() <= announcedIndex(own)) {
+                        timeline.putMixed(); // a restore starts from this cluster's base backup, and skips the segment
+                    }
                     return new Outcome(difference, true, 0, tail.segments());
                 }
                 if (comparison == Comparison.SAME

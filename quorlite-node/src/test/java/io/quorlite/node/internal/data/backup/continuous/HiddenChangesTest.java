@@ -10,6 +10,7 @@ import io.quorlite.datastore.LoopbackCluster;
 import io.quorlite.datastore.QuorumLoss;
 import io.quorlite.internal.backup.changes.RecoveryPoint;
 import io.quorlite.internal.support.FileTrees;
+import io.quorlite.node.internal.data.backup.format.Envelope;
 import io.quorlite.node.internal.data.backup.targets.BackupTarget;
 import io.quorlite.node.internal.data.backup.targets.BackupTargets;
 import io.quorlite.testing.Directories;
@@ -243,6 +244,36 @@ class HiddenChangesTest {
 
         assertRestoreRefuses("two clusters have written to timeline 1");
         assertThat(awaitWarning(start("real"))).contains("this cluster has timeline 2");
+    }
+
+    @Test
+    void segmentOfACloneIsNoticedBehindANewerBaseBackupOfTheOriginal() throws Exception {
+        List<ChainLink> common = uploads.chains().segments();
+        writeOn("image", "junk");
+        List<ChainLink> ofClone = uploads.chains().without(common).segments();
+        Files.createDirectory(temp.resolve(ChainLink.SEGMENTS));
+        for (ChainLink link : ofClone) {
+            Files.move(uploads.directory.resolve(link.name()), temp.resolve(link.name()));
+        }
+        var unused = uploads.advance(Duration.ofSeconds(1));
+        Datastore real = start("real");
+        for (int i = 0; i < 10; i++) {
+            write(real, "day" + i);
+        }
+        long first = uploads.recordedBaseIndex(real);
+        unused = uploads.advance(Duration.ofHours(3));
+        await("a base backup", () -> uploads.recordedBaseIndex(real) > first);
+        for (ChainLink link : ofClone) {
+            Files.move(temp.resolve(link.name()), uploads.directory.resolve(link.name()));
+        }
+        BackupContext context = uploads.context("real");
+        UploadState state = Objects.requireNonNull(UploadState.of(real.system().get(UploadState.RECORD)));
+
+        var outcome = new TimelineComparison(context).ofEnd(context.claim().require(state), state, ofClone);
+
+        assertThat(outcome.proven()).isTrue();
+        assertThat(Branch.allIn(BackupTargets.open(uploads.directory)).get(0).conflict(Envelope.of(null)))
+                .contains("two clusters have written to timeline 1");
     }
 
     @Test
