@@ -197,9 +197,11 @@ final class RaftMember {
             LogId atStart = new LogId(replica.appliedIndex(), replica.appliedTerm());
             // a member whose log lacks its applied entries cannot be elected, so its peers must not wait for it
             network.runs()
-                    .publishCommitted(() -> lostTailPolicy.mayStand()
-                            ? Collections.max(List.of(atStart, history.last()))
-                            : new LogId());
+                    .publish(
+                            () -> lostTailPolicy.mayStand()
+                                    ? Collections.max(List.of(atStart, history.last()))
+                                    : new LogId(),
+                            log::durableLastIndex);
         }
         Duration barrierTimeout = config.electionTimeout().multipliedBy(2);
         this.barriers = new ReadBarriers(

@@ -185,16 +185,17 @@ public final class RaftReplication implements Replication {
                         ? config.self().peerAddress()
                         : config.port().advertised();
                 PeerRuns runs = new PeerRuns(config.directory(), config.self(), advertised, runId, registry, failures);
+                LeaderRuns leaders =
+                        new LeaderRuns(runId, new HistoryFile(config.directory(), segments).read(), registry);
                 Incarnations incarnations = Incarnations.open(
                         config.directory().resolve("incarnations"),
                         config.self().id(),
                         registry,
                         failures,
-                        runs);
-                LeaderRuns leaders =
-                        new LeaderRuns(runId, new HistoryFile(config.directory(), segments).read(), registry);
+                        runs,
+                        leaders);
                 network = new RaftMember.Network(
-                        environment.transports().create(transportConfig, book, leaders.addedTo(incarnations)),
+                        environment.transports().create(transportConfig, book, incarnations),
                         incarnations,
                         runs,
                         leaders);

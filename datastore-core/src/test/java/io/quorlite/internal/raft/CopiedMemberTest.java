@@ -17,6 +17,7 @@ import io.quorlite.testing.SafetyVerdict;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -156,6 +157,29 @@ class CopiedMemberTest {
         copies.write(3, "confirmed");
         Polling.await("the address is published", () -> Files.notExists(image.resolve("raft3/moves")));
         Polling.await("member 2 dials the new address", () -> isConnected(2, 3));
+    }
+
+    @Test
+    void peerThatMissedAMoveAcceptsTheMovedMemberAfterItsAppliedIndexHasGoneBack() throws Exception {
+        PeerAddress address = copies.members().get(2).peerAddress();
+        Member moved = new Member(3, "n3", address, false);
+        trio.write(2, "applied only by the peer");
+        trio.stop(2);
+        trio.stop(1);
+        new StoppedMember(directory.resolve("raft1"), trio.members().get(0), trio.members()).move(Map.of(3L, address));
+        new StoppedMember(image.resolve("raft3"), trio.members().get(2), trio.members()).move(Map.of(3L, address));
+        trio.start(1);
+        copies.start(moved, trio.members());
+        copies.write(3, "moved");
+        Polling.await("the address is published", () -> Files.notExists(image.resolve("raft3/moves")));
+        trio.stop(1);
+        copies.stop(3);
+        Files.copy(directory.resolve("db3/entries"), image.resolve("db3/entries"), StandardCopyOption.REPLACE_EXISTING);
+
+        trio.start(2);
+        copies.start(moved, trio.members());
+
+        copies.write(3, "with the peer");
     }
 
     @Test

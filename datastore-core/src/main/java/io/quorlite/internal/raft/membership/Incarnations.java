@@ -30,7 +30,8 @@ import org.slf4j.Logger;
  *
  * <p>Members exchange all IDs that they know in the handshake, and again whenever they learn one. Two members that
  * disagree about any member do not connect. This also separates two histories of one cluster, because their quorums
- * share a member that has a different ID in each. The same list carries the facts of {@link PeerRuns}. Thread-safe.
+ * share a member that has a different ID in each. The same list carries the facts of {@link PeerRuns} and
+ * {@link LeaderRuns}. Thread-safe.
  */
 public final class Incarnations implements Admission {
     private static final Logger LOG = Loggers.getLogger(Incarnations.class);
@@ -51,6 +52,7 @@ public final class Incarnations implements Admission {
     private final MemberRegistry registry;
     private final FatalFailures failures;
     private final PeerRuns runs;
+    private final LeaderRuns leaders;
     private final Map<Long, Long> known; // guarded by itself
     private final Map<Long, String> conflicts = new ConcurrentHashMap<>();
     private volatile @Nullable Started started;
@@ -63,12 +65,14 @@ public final class Incarnations implements Admission {
             MemberRegistry registry,
             FatalFailures failures,
             PeerRuns runs,
+            LeaderRuns leaders,
             Map<Long, Long> known) {
         this.file = file;
         this.selfId = selfId;
         this.registry = registry;
         this.failures = failures;
         this.runs = runs;
+        this.leaders = leaders;
         this.known = known;
     }
 
@@ -77,13 +81,14 @@ public final class Incarnations implements Admission {
      * Generates and durably stores an ID for this member if it has none.
      */
     public static Incarnations open(
-            Path file, long selfId, MemberRegistry registry, FatalFailures failures, PeerRuns runs) throws IOException {
+            Path file, long selfId, MemberRegistry registry, FatalFailures failures, PeerRuns runs, LeaderRuns leaders)
+            throws IOException {
         Map<Long, Long> known = IncarnationFile.read(file);
         if (!known.containsKey(selfId)) {
             known.put(selfId, new SecureRandom().nextLong());
             IncarnationFile.write(file, known);
         }
-        return new Incarnations(file, selfId, registry, failures, runs, known);
+        return new Incarnations(file, selfId, registry, failures, runs, leaders, known);
     }
 
     /** Starts passing newly learned IDs on to the other members, and storing them on {@code worker}. */
@@ -100,6 +105,7 @@ public final class Incarnations implements Admission {
             }
         });
         membership.onChange(this::exchangeWithAll); // to learn the incarnation IDs of newly added members
+        leaders.onChange(this::exchangeWithAll);
         learned();
     }
 
@@ -111,6 +117,7 @@ public final class Incarnations implements Admission {
     @Override
     public byte[] incarnations() {
         Map<Long, Long> all = runs.facts();
+        all.putAll(leaders.facts());
         synchronized (known) {
             all.putAll(known);
         }
@@ -122,9 +129,13 @@ public final class Incarnations implements Admission {
         Map<Long, Long> theirs = IncarnationFile.decode(ByteBuffer.wrap(incarnations));
         String conflict = conflict(memberId, theirs, dialed);
         Started running = started;
-        return conflict != null || running == null
-                ? conflict
-                : runs.admit(running.transport(), memberId, theirs, dialed);
+        if (conflict == null && running != null) {
+            conflict = runs.admit(running.transport(), memberId, theirs, dialed);
+        }
+        if (conflict == null) {
+            leaders.received(memberId, theirs);
+        }
+        return conflict;
     }
 
     private @Nullable String conflict(long memberId, Map<Long, Long> theirs, boolean dialed) {

@@ -2,12 +2,11 @@ package io.quorlite.internal.raft.membership;
 
 import io.quorlite.internal.raft.history.LogHistory;
 import io.quorlite.internal.raft.jraft.PeerIds;
-import io.quorlite.internal.raft.transport.Admission;
 import io.quorlite.sofajraft.entity.PeerId;
-import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * second leader for a term. Raft then takes different entries for equal, because their indexes and terms are.
  * Thread-safe; does no I/O.
  *
- * <p>The runs travel in the handshake's list of {@link Incarnations}, under keys that release 0.6 ignores.
+ * <p>The runs travel in the list of {@link Incarnations}, under keys that release 0.6 ignores.
  */
 public final class LeaderRuns {
     private static final int TERMS_MAX = 64;
@@ -31,6 +30,7 @@ public final class LeaderRuns {
     private final NavigableMap<Long, Long> own = new TreeMap<>(); // guarded by this, as is peers
     private final Map<Long, Map<Long, Long>> peers = new HashMap<>();
     private volatile @Nullable Leader agreeing;
+    private volatile Runnable changed = () -> {};
 
     public LeaderRuns(long runId, LogHistory history, MemberRegistry registry) {
         this.runId = runId;
@@ -39,12 +39,16 @@ public final class LeaderRuns {
     }
 
     /** Records the run that has written this member's entries of a term. Ignores the unknown run 0. */
-    public synchronized void record(long term, long run) {
-        if (run != 0) {
-            own.put(term, run);
+    public void record(long term, long run) {
+        boolean added;
+        synchronized (this) {
+            added = run != 0 && !Objects.equals(own.put(term, run), run);
+            if (own.size() > TERMS_MAX) {
+                own.pollFirstEntry();
+            }
         }
-        if (own.size() > TERMS_MAX) {
-            own.pollFirstEntry();
+        if (added) {
+            changed.run();
         }
     }
 
@@ -68,40 +72,21 @@ public final class LeaderRuns {
         }
     }
 
-    /** Returns an admission that decides like {@code others}, and also exchanges the runs. */
-    public Admission addedTo(Admission others) {
-        return new Admission() {
-            @Override
-            public boolean removed(long memberId) {
-                return others.removed(memberId);
-            }
-
-            @Override
-            public byte[] incarnations() {
-                return withRuns(others.incarnations());
-            }
-
-            @Override
-            public @Nullable String conflict(long memberId, byte[] incarnations, boolean dialed) {
-                String conflict = others.conflict(memberId, incarnations, dialed);
-                if (conflict == null) {
-                    received(memberId, incarnations);
-                }
-                return conflict;
-            }
-        };
+    /** Sets a task that passes the {@link #facts} on to the peers. It must not block. */
+    void onChange(Runnable task) {
+        changed = task;
     }
 
-    private synchronized byte[] withRuns(byte[] list) {
-        Map<Long, Long> all = IncarnationFile.decode(ByteBuffer.wrap(list));
-        all.put(KEY, runId);
-        own.forEach((term, run) -> all.put(KEY + term, run));
-        return IncarnationFile.encode(all);
+    /** Returns this member's runs, for the handshake and for each later exchange. */
+    synchronized Map<Long, Long> facts() {
+        Map<Long, Long> facts = new HashMap<>(Map.of(KEY, runId));
+        own.forEach((term, run) -> facts.put(KEY + term, run));
+        return facts;
     }
 
-    private synchronized void received(long memberId, byte[] list) {
+    synchronized void received(long memberId, Map<Long, Long> facts) {
         peers.keySet().removeIf(id -> registry.find(id) == null || registry.removed(id));
-        peers.put(memberId, IncarnationFile.decode(ByteBuffer.wrap(list)));
+        peers.put(memberId, facts);
         agreeing = null;
     }
 }

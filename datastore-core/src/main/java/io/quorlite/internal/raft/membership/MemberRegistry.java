@@ -321,6 +321,7 @@ public final class MemberRegistry {
                 .map(member -> new Known(moves.applied(member), MembershipState.KNOWN))
                 .toList();
         if (moved.isEmpty() && !closed) {
+            save(); // the file may still have this member's old address
             moves.clear();
             moves.save();
         }

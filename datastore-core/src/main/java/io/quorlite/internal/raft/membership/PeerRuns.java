@@ -19,6 +19,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -42,8 +43,8 @@ public final class PeerRuns {
     /** The hash of the address that the sender advertises. */
     private static final long ADDRESS = RUN + 3;
 
-    /** Present if the sender has that address from its log, and not only from its settings. */
-    private static final long ADDRESS_IS_LOGGED = RUN + 4;
+    /** The sender's last log index; present only if the sender has its address from the log. */
+    private static final long ADDRESS_LOGGED_UP_TO = RUN + 4;
     /** XORed with a member ID: the run of that member that the sender has found to be a duplicate. */
     private static final long DUPLICATE = 0x514C_4455_5000_0000L;
     /** XORed with a member ID: the run of that member whose address the sender does not know. */
@@ -64,6 +65,7 @@ public final class PeerRuns {
     private final Map<Long, Long> unconfirmed = new ConcurrentHashMap<>();
     private final Set<Long> rejectedBy = ConcurrentHashMap.newKeySet();
     private volatile Supplier<LogId> committed = LogId::new;
+    private volatile LongSupplier lastIndex = () -> 0;
     private volatile OptionalLong firstAdmissionNanos = OptionalLong.empty();
 
     /**
@@ -106,9 +108,10 @@ public final class PeerRuns {
                 + " remove " + name + " from the cluster and join this node again");
     }
 
-    /** Sets the source of the last committed entry that this member tells its peers about. It must not block. */
-    public void publishCommitted(Supplier<LogId> source) {
-        committed = source;
+    /** Sets the sources of the log positions that this member tells its peers about. They must not block. */
+    public void publish(Supplier<LogId> lastCommitted, LongSupplier lastLogged) {
+        committed = lastCommitted;
+        lastIndex = lastLogged;
     }
 
     /** Returns the last committed entry that the peer named in its latest handshake, or null if it named none. */
@@ -130,7 +133,7 @@ public final class PeerRuns {
         if (advertised != null) {
             facts.put(ADDRESS, hash(advertised));
             if (registry.isLogged(self.id(), advertised)) {
-                facts.put(ADDRESS_IS_LOGGED, 1L);
+                facts.put(ADDRESS_LOGGED_UP_TO, Math.max(last.getIndex(), lastIndex.getAsLong()));
             }
         }
         duplicates.forEach((memberId, run) -> facts.put(DUPLICATE ^ memberId, run));
@@ -220,16 +223,15 @@ public final class PeerRuns {
     }
 
     /**
-     * Returns whether a caller advertises the address that the cluster has for it. A caller that has applied more of
-     * the log knows that address better than this member, which may need that caller to catch up.
+     * Returns whether a caller advertises the address that the cluster has for it. A caller with entries that this
+     * member has not applied may know that address better, and this member may need that caller to catch up.
      */
     private boolean hasConfirmedAddress(Member member, Map<Long, Long> facts) {
         Long address = facts.get(ADDRESS);
         return address == null
                 || address == hash(member.peerAddress())
-                || (facts.containsKey(ADDRESS_IS_LOGGED)
-                        && facts.getOrDefault(COMMITTED_INDEX, 0L)
-                                > committed.get().getIndex());
+                || facts.getOrDefault(ADDRESS_LOGGED_UP_TO, 0L)
+                        > committed.get().getIndex();
     }
 
     /** Returns why an address keeps this member and the peer from connecting, or null if it does not. */
