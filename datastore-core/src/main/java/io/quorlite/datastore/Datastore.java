@@ -591,7 +591,7 @@ public final class Datastore implements AutoCloseable {
      *     complete and synced to disk
      * @return the backup's metadata
      * @throws IOException if the file cannot be written
-     * @throws DatastoreException if another backup is in progress, or the store is closed
+     * @throws DatastoreException if this member has no quorum, another backup is in progress, or the store is closed
      */
     public Backup backup(Path file) throws IOException {
         return backup(file, Set.of());
@@ -606,7 +606,15 @@ public final class Datastore implements AutoCloseable {
      * @throws DatastoreException as for {@link #backup(Path)}, or if one of the named databases does not exist
      */
     public Backup backup(Path file, Set<String> without) throws IOException {
-        return node.backups().calls().write(file, Set.copyOf(without));
+        return backup(file, without, ReadLevel.LINEARIZABLE);
+    }
+
+    /**
+     * Creates a backup like {@link #backup(Path, Set)}. With {@link ReadLevel#SERIALIZABLE}, a member without a quorum
+     * saves the data that it has, which may lack acknowledged writes.
+     */
+    public Backup backup(Path file, Set<String> without, ReadLevel level) throws IOException {
+        return node.backups().calls().write(file, Set.copyOf(without), level);
     }
 
     /**
@@ -617,20 +625,20 @@ public final class Datastore implements AutoCloseable {
      * @throws DatastoreException if another backup is in progress, or too many channels are open
      */
     public FileChannel openBackup() throws IOException {
-        return openBackup(Set.of());
+        return openBackup(Set.of(), ReadLevel.LINEARIZABLE);
     }
 
     /**
-     * Opens a backup for streaming like {@link #openBackup()}, excluding the named SQL databases as
-     * {@link #backup(Path, Set)} does.
+     * Opens a backup for streaming like {@link #openBackup()}, with the options of {@link #backup(Path, Set,
+     * ReadLevel)}.
      */
-    public FileChannel openBackup(Set<String> without) throws IOException {
-        return node.backups().calls().open(Set.copyOf(without));
+    public FileChannel openBackup(Set<String> without, ReadLevel level) throws IOException {
+        return node.backups().calls().open(Set.copyOf(without), level);
     }
 
     /** Opens a backup for streaming like {@link #openBackup()}, in the file format of {@code etcdctl snapshot save}. */
-    public FileChannel openEtcdSnapshot() throws IOException {
-        return node.backups().calls().openForEtcd();
+    public FileChannel openEtcdSnapshot(ReadLevel level) throws IOException {
+        return node.backups().calls().openForEtcd(level);
     }
 
     /**

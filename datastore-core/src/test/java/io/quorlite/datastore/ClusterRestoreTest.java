@@ -191,7 +191,7 @@ class ClusterRestoreTest {
         Datastore asked = cluster.member(0);
         put(asked, "a", "1");
         List<KeyValue> before = keys(asked);
-        try (FileChannel snapshot = asked.openEtcdSnapshot();
+        try (FileChannel snapshot = asked.openEtcdSnapshot(ReadLevel.LINEARIZABLE);
                 InputStream in = Channels.newInputStream(snapshot)) {
             Files.copy(in, file);
         }

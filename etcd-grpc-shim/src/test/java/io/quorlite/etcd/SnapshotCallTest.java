@@ -11,6 +11,7 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.LoopbackCluster;
+import io.quorlite.datastore.ReadLevel;
 import io.quorlite.etcd.proto.rpc.MaintenanceGrpc;
 import io.quorlite.etcd.proto.rpc.SnapshotRequest;
 import io.quorlite.etcd.proto.rpc.SnapshotResponse;
@@ -116,7 +117,7 @@ class SnapshotCallTest {
             for (int i = 0; i < 2; i++) {
                 long before = acknowledged.get();
                 Path file = folder.resolve(i + ".db");
-                try (FileChannel snapshot = store.openEtcdSnapshot()) {
+                try (FileChannel snapshot = store.openEtcdSnapshot(ReadLevel.LINEARIZABLE)) {
                     Files.copy(Channels.newInputStream(snapshot), file);
                 }
                 assertThat(EtcdSnapshot.verify(file).revision()).isGreaterThanOrEqualTo(before);

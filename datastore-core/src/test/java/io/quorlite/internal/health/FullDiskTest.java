@@ -166,7 +166,7 @@ class FullDiskTest {
     @Test
     void checksDiskSpaceBeforeReadingEtcdSnapshot() throws Exception {
         Path snapshot = temp.resolve("snapshot.db");
-        try (FileChannel made = store.openEtcdSnapshot();
+        try (FileChannel made = store.openEtcdSnapshot(ReadLevel.LINEARIZABLE);
                 InputStream in = Channels.newInputStream(made)) {
             Files.copy(in, snapshot);
         }

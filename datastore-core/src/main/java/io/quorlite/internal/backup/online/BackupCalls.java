@@ -3,6 +3,7 @@ package io.quorlite.internal.backup.online;
 import io.quorlite.backup.Backup;
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.datastore.DatastoreException.Kind;
+import io.quorlite.datastore.ReadLevel;
 import io.quorlite.internal.backup.BackupFiles;
 import io.quorlite.internal.backup.BackupLineage;
 import io.quorlite.internal.backup.checksum.EtcdHash;
@@ -83,16 +84,16 @@ public final class BackupCalls {
     }
 
     /**
-     * Creates a temporary backup as {@link #write(Path, Set)} does and opens it for download. Closing the channel frees
-     * its disk space.
+     * Creates a temporary backup as {@link #write(Path, Set, ReadLevel)} does and opens it for download. Closing the
+     * channel frees its disk space.
      */
-    public FileChannel open(Set<String> without) throws IOException {
-        return downloads.open(file -> write(file, without));
+    public FileChannel open(Set<String> without, ReadLevel level) throws IOException {
+        return downloads.open(file -> write(file, without, level));
     }
 
     /** Creates a temporary backup in etcd's snapshot format and opens it for download. */
-    public FileChannel openForEtcd() throws IOException {
-        return downloads.open(file -> write(file, (unusedCopy, unusedCurrent) -> {
+    public FileChannel openForEtcd(ReadLevel level) throws IOException {
+        return downloads.open(file -> write(file, level, (unusedCopy, unusedCurrent) -> {
             BackupFiles.createPrivate(file);
             state.requireService();
             if (snapshots.databaseBytes() > 0) {
@@ -143,8 +144,8 @@ public final class BackupCalls {
      *
      * @param without the names of the SQL databases to exclude
      */
-    public Backup write(Path file, Set<String> without) throws IOException {
-        return write(file, (copy, current) -> {
+    public Backup write(Path file, Set<String> without, ReadLevel level) throws IOException {
+        return write(file, level, (copy, current) -> {
             Instant copied = now(); // copying and hashing can take minutes, while clients write
             BackupLineage before = lineage.current();
             StorePosition position = snapshots.copyTo(copy, without).position();
@@ -165,7 +166,7 @@ public final class BackupCalls {
         T write(Path copy, boolean current) throws IOException;
     }
 
-    private <T> T write(Path file, Format<T> format) throws IOException {
+    private <T> T write(Path file, ReadLevel level, Format<T> format) throws IOException {
         if (!inProgress.tryLock()) {
             throw new DatastoreException(Kind.OVERLOADED, "another backup is in progress; retry after it has finished");
         }
@@ -174,7 +175,7 @@ public final class BackupCalls {
             BackupFiles.requireNew(file);
             requireData();
             requireSpace(file);
-            boolean current = catchUp();
+            boolean current = catchUp(level);
             Files.deleteIfExists(copy);
             return format.write(copy, current);
         } finally {
@@ -196,14 +197,21 @@ public final class BackupCalls {
     }
 
     /**
-     * Waits until all writes acknowledged so far are applied. If no quorum is reachable, the backup proceeds with the
-     * local data, because this may be the last surviving member. Returns whether a quorum has responded.
+     * Waits until all writes acknowledged so far are applied, and returns whether a quorum has responded. Only a
+     * serializable backup proceeds without a quorum, as on the last surviving member.
      */
-    private boolean catchUp() {
+    private boolean catchUp(ReadLevel level) {
         try {
             var unused = reads.check().join();
             return true;
         } catch (CompletionException e) {
+            if (level == ReadLevel.LINEARIZABLE) {
+                DatastoreException cause = ExceptionMapper.of(e);
+                throw new DatastoreException(
+                        cause.kind(),
+                        "cannot create a backup, because this member may lack acknowledged writes: "
+                                + cause.getMessage() + ". Use a member that has a quorum");
+            }
             log.warn(
                     "the backup may lack the newest writes because the linearizable read failed: {}",
                     ExceptionMapper.of(e).getMessage());

@@ -9,6 +9,7 @@ import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.datastore.DatastoreStatus;
 import io.quorlite.datastore.HashResult;
+import io.quorlite.datastore.ReadLevel;
 import io.quorlite.etcd.EtcdServerConfig;
 import io.quorlite.etcd.internal.auth.AuthInterceptor;
 import io.quorlite.etcd.internal.codec.ProtoMapper;
@@ -217,7 +218,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
                             + " data anyway, run on its host: node-agent backup create --format etcd --stale")
                     .asRuntimeException();
         }
-        return store.openEtcdSnapshot();
+        return store.openEtcdSnapshot(ReadLevel.LINEARIZABLE);
     }
 
     private SnapshotResponse snapshotChunk(ByteString part, long remainingBytes) {

@@ -7,6 +7,7 @@ import io.quorlite.agent.node.lifecycle.RestoredFolder;
 import io.quorlite.backup.StoreContents;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.datastore.ReadLevel;
 import io.quorlite.internal.backup.Passphrase;
 import io.quorlite.internal.backup.TestEncryption;
 import io.quorlite.node.internal.data.restore.RestoreChanges;
@@ -116,7 +117,7 @@ class RestoreCommandTest {
         Path snapshot = folder.resolve("renamed");
         try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(folder.resolve("other")))) {
             store.checkLinearizable().get(30, TimeUnit.SECONDS);
-            try (FileChannel file = store.openEtcdSnapshot()) {
+            try (FileChannel file = store.openEtcdSnapshot(ReadLevel.LINEARIZABLE)) {
                 Files.copy(Channels.newInputStream(file), snapshot);
             }
         }

@@ -2,6 +2,7 @@ package io.quorlite.node.internal.admin.routes;
 
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreException;
+import io.quorlite.datastore.ReadLevel;
 import io.quorlite.internal.support.Futures;
 import io.quorlite.node.internal.admin.server.AdminReply;
 import io.quorlite.node.internal.admin.server.AdminRequest;
@@ -78,7 +79,7 @@ public final class BackupRoute {
 
     public Object create(AdminRequest request) throws IOException {
         Set<String> without = Set.copyOf(request.query().getOrDefault(WITHOUT, List.of()));
-        return streamBackup(request, () -> store.openBackup(without));
+        return streamBackup(request, level -> store.openBackup(without, level));
     }
 
     public Object createForEtcd(AdminRequest request) throws IOException {
@@ -86,7 +87,7 @@ public final class BackupRoute {
     }
 
     private interface Source {
-        FileChannel open() throws IOException;
+        FileChannel open(ReadLevel level) throws IOException;
     }
 
     /** Throws if the node has a passphrase, and the client has not accepted a plain copy of the data. */
@@ -120,7 +121,8 @@ public final class BackupRoute {
             requireCurrent();
         }
         try {
-            AdminReply reply = AdminReply.file(source.open());
+            AdminReply reply =
+                    AdminReply.file(source.open(request.flag(STALE) ? ReadLevel.SERIALIZABLE : ReadLevel.LINEARIZABLE));
             onCreated.run();
             return reply;
         } catch (DatastoreException e) {
