@@ -52,14 +52,10 @@ public final class ProcessUsage {
         }
     }
 
-    /**
-     * Returns a lower bound of the bytes that this process uses outside the Java heap: its resident and swapped
-     * anonymous memory minus the whole committed heap, even though part of the heap may not be resident.
-     */
-    static long nativeBytes() {
+    /** Returns the resident and swapped anonymous memory of this process, which includes the Java heap. */
+    static long anonymousBytes() {
         String status = read(PROC.resolve("self/status"));
-        long anonymousBytes = (field(status, "RssAnon:") + field(status, "VmSwap:")) << 10;
-        return Math.max(0, anonymousBytes - Runtime.getRuntime().totalMemory());
+        return (field(status, "RssAnon:") + field(status, "VmSwap:")) << 10;
     }
 
     /** Returns the maximum number of open files, or the common default of 1,024 if the limit is unknown. */

@@ -57,6 +57,12 @@ final class ResourceWatchdog {
     /** The bytes that a statement must write in one sampling interval to be blamed for filling the disk. */
     private static final long DISK_BYTES_MIN = 4096;
 
+    /** The number of sampling intervals after which a statement gives up a reservation that it does not use. */
+    private static final int QUIET_INTERVALS = 4;
+
+    /** The growth of the process's memory in those intervals that does not count as a use. */
+    private static final long QUIET_BYTES_MAX = 16 << 20;
+
     private final Set<StatementLimits> connections = new HashSet<>(); // guarded by this, as is the next field
     private boolean running;
 
@@ -77,6 +83,8 @@ final class ResourceWatchdog {
         long newFaults;
         long writtenBytes;
         boolean wroteSinceScan;
+        long quietIntervals;
+        long quietBaseBytes;
 
         Sample(StatementLimits limits, StatementLimits.Run run) {
             this.limits = limits;
@@ -156,7 +164,9 @@ final class ResourceWatchdog {
         if (longRunning.isEmpty()) {
             return;
         }
-        long nativeBytes = ProcessUsage.nativeBytes();
+        long residentBytes = ProcessUsage.anonymousBytes();
+        // a lower bound, because a part of the committed heap may not be resident
+        long nativeBytes = Math.max(0, residentBytes - Runtime.getRuntime().totalMemory());
         long writtenBytes = 0;
         for (Sample sample : longRunning) {
             writtenBytes += sample.measure(nativeBytes);
@@ -165,7 +175,7 @@ final class ResourceWatchdog {
         for (Sample sample : longRunning) {
             checkDisk(sample, writtenBytes);
         }
-        checkNativeMemory(longRunning, nativeBytes);
+        checkNativeMemory(longRunning, nativeBytes, residentBytes);
         if (unscannedBytes >= SCAN_AFTER_BYTES && System.nanoTime() - nextScanNanos >= 0) {
             checkTempFiles(longRunning);
         }
@@ -194,20 +204,22 @@ final class ResourceWatchdog {
         }
     }
 
-    private static void checkNativeMemory(List<Sample> longRunning, long nativeBytes) throws SQLException {
+    private static void checkNativeMemory(List<Sample> longRunning, long nativeBytes, long residentBytes)
+            throws SQLException {
         long grownBytes = nativeBytes
                 - longRunning.stream()
                         .mapToLong(sample -> sample.nativeBaseBytes)
                         .min()
                         .orElseThrow();
         if (grownBytes <= NATIVE_BYTES_MAX) {
+            releaseUnusedReservations(longRunning, residentBytes);
             return;
         }
         long mostFaults =
                 longRunning.stream().mapToLong(sample -> sample.newFaults).max().orElseThrow();
         for (Sample sample : longRunning) {
             if (sample.newFaults >= Math.max(FAULTS_MIN, mostFaults / 2)) {
-                sample.limits.stop(
+                sample.limits.cutOff(
                         sample.run,
                         SqlFailure.ofLimit(
                                 SqlFailure.NO_MEMORY,
@@ -215,6 +227,19 @@ final class ResourceWatchdog {
                                         + " bytes of native memory, which exceeds their shared limit of "
                                         + NATIVE_BYTES_MAX
                                         + " bytes; aggregate fewer or smaller values, or retry later"));
+            }
+        }
+    }
+
+    /** Releases the reservations of statements during which the process's memory has hardly grown for a while. */
+    private static void releaseUnusedReservations(List<Sample> longRunning, long residentBytes) {
+        for (Sample sample : longRunning) {
+            if (sample.quietIntervals == 0 || residentBytes - sample.quietBaseBytes > QUIET_BYTES_MAX) {
+                sample.quietIntervals = 0;
+                sample.quietBaseBytes = residentBytes;
+            }
+            if (sample.quietIntervals++ == QUIET_INTERVALS) {
+                sample.run.reservation.release();
             }
         }
     }

@@ -5,6 +5,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.sqlite.SQLiteConnection;
 import org.sqlite.SQLiteErrorCode;
+import org.sqlite.SQLiteException;
 import org.sqlite.SQLiteLimits;
 
 /**
@@ -43,6 +44,21 @@ public final class StatementLimits {
     /** One execution of a statement, compared by identity. */
     static final class Run {
         final ProcessUsage.Task task = ProcessUsage.currentTask();
+        final MemoryReservation reservation;
+        private boolean cutOff; // guarded by the StatementLimits
+
+        private Run(MemoryReservation reservation) {
+            this.reservation = reservation;
+        }
+    }
+
+    /** Reports a statement that was stopped within a row. Its results and its effects must be discarded. */
+    public static final class CutOffException extends SQLiteException {
+        private static final long serialVersionUID = 1;
+
+        private CutOffException() {
+            super("interrupted", SQLiteErrorCode.SQLITE_INTERRUPT);
+        }
     }
 
     public StatementLimits(SQLiteConnection connection) {
@@ -89,18 +105,19 @@ public final class StatementLimits {
     }
 
     /**
-     * Starts enforcing the limits for one client statement.
-     *
-     * @param valueBytes the maximum size of one value or row in this statement, in bytes
+     * Starts enforcing the limits for one client statement. Waits while other statements have reserved the native
+     * memory that this one may need.
      */
-    public void begin(int valueBytes) throws SQLException {
+    public void begin(StatementDemand demand) throws SQLException {
+        MemoryReservation reservation = reserve(demand);
+        int valueBytes = demand.valueBytesMax();
         valueBytesMax = valueBytes;
         if (valueBytes < VALUE_BYTES_MAX) {
             connection.setLimit(SQLiteLimits.SQLITE_LIMIT_LENGTH, valueBytes);
         }
         boolean wasWatched;
         synchronized (this) {
-            run = new Run();
+            run = new Run(reservation);
             recent = true;
             exceeded = null;
             wasWatched = watched;
@@ -111,16 +128,44 @@ public final class StatementLimits {
         }
     }
 
+    private MemoryReservation reserve(StatementDemand demand) throws SQLException {
+        try {
+            MemoryReservation reservation = MemoryReservation.of(demand.unstoppableBytes());
+            if (reservation != null) {
+                return reservation;
+            }
+            abortedBy(MemoryReservation.unavailable());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            abortedBy(SqlFailure.cancelled());
+        }
+        throw new SQLiteException("interrupted", SQLiteErrorCode.SQLITE_INTERRUPT);
+    }
+
+    /**
+     * Ends the statement.
+     *
+     * @throws CutOffException if the statement was stopped within a row, whatever SQLite has reported
+     */
     public void end() throws SQLException {
         if (bytesUntilEnd > 0) {
             release(bytesUntilEnd);
             bytesUntilEnd = 0;
         }
+        Run ended;
         synchronized (this) {
+            ended = run;
             run = null;
         }
-        if (valueBytesMax < VALUE_BYTES_MAX) {
+        boolean cutOff = ended != null && ended.cutOff;
+        if (ended != null) {
+            ended.reservation.release();
+        }
+        if (cutOff || valueBytesMax < VALUE_BYTES_MAX) {
             connection.setLimit(SQLiteLimits.SQLITE_LIMIT_LENGTH, VALUE_BYTES_MAX);
+        }
+        if (cutOff) {
+            throw new CutOffException();
         }
     }
 
@@ -212,6 +257,15 @@ public final class StatementLimits {
         if (run == target) {
             exceeded = reason;
             connection.getDatabase().interrupt();
+        }
+    }
+
+    /** Stops the statement like {@link #stop}, and also keeps it from computing the rest of its current row. */
+    synchronized void cutOff(Run target, SqlFailure reason) throws SQLException {
+        if (run == target) {
+            stop(target, reason);
+            target.cutOff = true;
+            RunningConnection.rejectLargeValues(connection);
         }
     }
 }

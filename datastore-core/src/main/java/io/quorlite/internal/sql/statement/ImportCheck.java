@@ -33,6 +33,7 @@ import org.sqlite.ProgressHandler;
 import org.sqlite.SQLiteConfig;
 import org.sqlite.SQLiteConnection;
 import org.sqlite.SQLiteErrorCode;
+import org.sqlite.SQLiteOpenMode;
 
 /**
  * Checks an untrusted database file before its pages replace a database. Once replicated, a corrupt page or a schema
@@ -167,7 +168,9 @@ public final class ImportCheck {
         // Open the file like a write connection, with the same functions, so that its schema loads here only if it will
         // load there. A read-only connection would not even parse CHECK constraints.
         String url = "jdbc:sqlite:file:" + file.toAbsolutePath().toUri().getRawPath() + "?mode=rw";
-        try (SQLiteConnection connection = (SQLiteConnection) new SQLiteConfig().createConnection(url);
+        SQLiteConfig config = new SQLiteConfig();
+        config.setOpenMode(SQLiteOpenMode.NOMUTEX);
+        try (SQLiteConnection connection = (SQLiteConnection) config.createConnection(url);
                 SqlWriter writer = new SqlWriter(connection, SqlExtensions.NONE, new WriterFlags());
                 Statement statement = writer.connection().createStatement()) {
             CollationGuard collations = new CollationGuard(connection, writer.limits(), collationBytesMax);

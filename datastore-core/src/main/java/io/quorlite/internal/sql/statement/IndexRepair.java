@@ -6,6 +6,7 @@ import static io.quorlite.internal.sql.statement.ImportCheck.texts;
 
 import io.quorlite.internal.sql.common.SqlFailure;
 import io.quorlite.internal.sql.common.SqliteError;
+import io.quorlite.internal.sql.common.StatementDemand;
 import io.quorlite.internal.sql.common.StatementLimits;
 import io.quorlite.internal.sql.function.CollationGuard;
 import io.quorlite.internal.support.Loggers;
@@ -166,13 +167,16 @@ final class IndexRepair {
     }
 
     private void reindex(Statement statement, String index) throws SQLException {
-        limits.begin(StatementLimits.VALUE_BYTES_MAX);
+        limits.begin(StatementDemand.NONE);
         collations.beforeStep();
         try {
             statement.execute("REINDEX main." + quoted(index, "\""));
         } finally {
-            limits.end();
-            collations.afterStep();
+            try {
+                collations.afterStep();
+            } finally {
+                limits.end();
+            }
         }
     }
 

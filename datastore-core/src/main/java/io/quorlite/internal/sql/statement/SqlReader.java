@@ -7,6 +7,7 @@ import io.quorlite.internal.sql.common.OwnCommits;
 import io.quorlite.internal.sql.common.SessionMemory;
 import io.quorlite.internal.sql.common.SqlFailure;
 import io.quorlite.internal.sql.common.SqliteError;
+import io.quorlite.internal.sql.common.StatementDemand;
 import io.quorlite.internal.sql.common.StatementLimits;
 import io.quorlite.internal.sql.common.TransactionRandom;
 import io.quorlite.internal.sql.function.CollationGuard;
@@ -20,6 +21,7 @@ import io.quorlite.jdbc.session.Request;
 import io.quorlite.jdbc.session.internal.LargeStack;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -116,7 +118,7 @@ public final class SqlReader implements StatementExecutor, AutoCloseable {
         requireTransaction();
         replaceSearchIf(() -> NativeSearch.mayBeSlow(sql));
         try {
-            limits.begin(StatementLimits.VALUE_BYTES_MAX);
+            limits.begin(StatementDemand.NONE);
             try {
                 return classifier.traits(sql);
             } finally {
@@ -125,7 +127,7 @@ public final class SqlReader implements StatementExecutor, AutoCloseable {
         } catch (SqlFailure e) {
             throw Objects.requireNonNullElse(limits.explain(new SqliteError(e.code(), e.getMessage())), e);
         } catch (SQLException e) {
-            throw SqliteError.of(e).failure();
+            throw failure(SqliteError.of(e));
         }
     }
 
@@ -317,15 +319,20 @@ public final class SqlReader implements StatementExecutor, AutoCloseable {
             throws SqlFailure {
         List<SqlValue> bound = bindable(traits, parameters);
         LongSupplier numbers = random.ofNextStreamedQuery();
-        Optional<PreparedStatements.Open> query = run(
-                traits,
-                nowMillis,
-                numbers,
-                () -> Optional.ofNullable(statements.open(traits.sql(), bound, limits.account())));
-        if (query.isEmpty()) {
+        List<UnreadRows> started = new ArrayList<>(1);
+        try {
+            run(traits, nowMillis, numbers, () -> {
+                PreparedStatements.Open query = statements.open(traits.sql(), bound, limits.account());
+                return query != null && started.add(new UnreadRows(this, traits, query, nowMillis, numbers));
+            });
+        } catch (SqlFailure e) {
+            started.forEach(UnreadRows::close); // a query that was cut off may have produced a row
+            throw e;
+        }
+        if (started.isEmpty()) {
             return null;
         }
-        UnreadRows unread = new UnreadRows(this, traits, query.get(), nowMillis, numbers);
+        UnreadRows unread = started.get(0);
         List<@Nullable Object[]> first = unread.read(Integer.MAX_VALUE, FIRST_PAGE_BYTES);
         return new SqlRows(unread.columns(), first, unread.isAtEnd() ? null : unread);
     }
@@ -347,7 +354,7 @@ public final class SqlReader implements StatementExecutor, AutoCloseable {
         context.setForQuery(nowMillis, numbers);
         setRunning(true);
         try {
-            limits.begin(traits.valueBytesMax());
+            limits.begin(traits.demand());
             try {
                 return query.run();
             } finally {

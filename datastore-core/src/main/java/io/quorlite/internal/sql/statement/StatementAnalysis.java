@@ -1,5 +1,6 @@
 package io.quorlite.internal.sql.statement;
 
+import io.quorlite.internal.sql.common.StatementDemand;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -84,6 +85,7 @@ final class StatementAnalysis {
     private static final int NO_CURSOR = -1;
 
     private final Set<ValueLocation> computed = new HashSet<>();
+    private final Set<ValueLocation> copies = new HashSet<>(); // those that SQLite makes without a check of their size
     private final Map<ValueLocation, ValueLocation> firstCopies = new HashMap<>();
     private int programs;
     private boolean setsRowid;
@@ -178,7 +180,10 @@ final class StatementAnalysis {
                         register(instruction.getInt(5)));
             case "Copy" -> {
                 for (int i = instruction.getInt(5); i >= 0; i--) {
-                    copied(register(instruction.getInt(3) + i), register(instruction.getInt(4) + i));
+                    ValueLocation to = register(instruction.getInt(4) + i);
+                    if (copied(register(instruction.getInt(3) + i), to)) {
+                        copies.add(to);
+                    }
                 }
             }
             default -> {}
@@ -190,21 +195,24 @@ final class StatementAnalysis {
     }
 
     /**
-     * Records a bytecode instruction that copies a value, for {@link #computedValues}. The first copy of each value is
-     * not counted, because one copy of every column takes no more memory than the row itself.
+     * Records a bytecode instruction that copies a value, for {@link #demand}, and returns whether it counts. The first
+     * copy of each value is not counted, because one copy of every column takes no more memory than the row itself.
      */
-    private void copied(ValueLocation from, ValueLocation to) {
-        if (!firstCopies.computeIfAbsent(from, unused -> to).equals(to)) {
+    private boolean copied(ValueLocation from, ValueLocation to) {
+        boolean duplicates = !firstCopies.computeIfAbsent(from, unused -> to).equals(to);
+        if (duplicates) {
             computed.add(to);
         }
+        return duplicates;
     }
 
     /**
-     * Returns how many potentially large values the statement may compute or duplicate and hold in memory at the same
-     * time. Used to limit the size of each.
+     * Returns how many potentially large values the statement may hold in memory at the same time.
+     *
+     * @param repetitions see {@link RepeatedArguments}
      */
-    int computedValues() {
-        return computed.size();
+    StatementDemand demand(int repetitions) {
+        return new StatementDemand(computed.size() + repetitions, copies.size() + repetitions);
     }
 
     private void fails(int how) {

@@ -2,7 +2,6 @@ package io.quorlite.internal.sql.statement;
 
 import io.quorlite.internal.sql.common.SqlFailure;
 import io.quorlite.internal.sql.common.SqliteError;
-import io.quorlite.internal.sql.common.StatementLimits;
 import io.quorlite.internal.sql.function.TimeFunction;
 import io.quorlite.internal.sql.statement.StatementTraits.Effect;
 import io.quorlite.internal.sql.statement.StatementTraits.Role;
@@ -26,14 +25,6 @@ import java.util.Set;
  */
 final class StatementClassifier {
 
-    /**
-     * The total memory for the values that one statement computes at the same time. Dividing it by the number of such
-     * values gives the size limit of each, which is never below {@link #VALUE_BYTES_MIN}.
-     */
-    private static final int COMPUTED_BYTES_MAX = 512 << 20;
-
-    private static final int VALUE_BYTES_MIN = 256 << 10;
-
     private static final int ALTER_COLUMN_TOKENS_MAX = 9; // the tokens in: ALTER TABLE main.t ALTER COLUMN c TO
 
     private static final int TEXTS_MAX = 256;
@@ -54,6 +45,7 @@ final class StatementClassifier {
                             + " use SQLite's built-in tokenizers");
 
     private final Connection connection;
+    private final RepeatedArguments repeatedArguments;
 
     /** Whether the connection belongs to one session, so that its settings may differ from the defaults. */
     private boolean dedicated;
@@ -72,6 +64,7 @@ final class StatementClassifier {
 
     StatementClassifier(Connection connection) {
         this.connection = connection;
+        this.repeatedArguments = new RepeatedArguments(connection);
     }
 
     /** Notes that the connection now belongs to one session. */
@@ -88,6 +81,7 @@ final class StatementClassifier {
     /** Clears the cache, because a schema change can change what statements do. */
     void schemaChanged() {
         vocabulariesChecked = false;
+        repeatedArguments.schemaChanged();
         cache.clear();
     }
 
@@ -308,11 +302,7 @@ final class StatementClassifier {
                 program.calledFunctions(),
                 timeless(program),
                 program.maySetRowid() ? Rowid.DEPENDS : program.setsRowid() ? Rowid.SET : Rowid.STAYS,
-                Math.max(
-                        VALUE_BYTES_MIN,
-                        Math.min(
-                                StatementLimits.VALUE_BYTES_MAX,
-                                COMPUTED_BYTES_MAX / Math.max(1, program.computedValues()))));
+                program.demand(repeatedArguments.of(sql, program)));
     }
 
     private boolean mayEditStatistics(String sql, StatementAnalysis program) throws SQLException {

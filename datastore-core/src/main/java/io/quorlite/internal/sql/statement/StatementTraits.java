@@ -1,6 +1,6 @@
 package io.quorlite.internal.sql.statement;
 
-import io.quorlite.internal.sql.common.StatementLimits;
+import io.quorlite.internal.sql.common.StatementDemand;
 import java.util.Set;
 
 /**
@@ -11,8 +11,6 @@ import java.util.Set;
  * @param clockFreeFunctions the date functions that must not read the current time in this statement, as a mask of
  *     {@link TimeFunction#bit}s
  * @param rowid its effect on {@code last_insert_rowid()}
- * @param valueBytesMax the size limit for one value or row when a client runs the statement. This limit bounds the
- *     memory of a statement with many large expressions, which SQLite cannot interrupt between two expressions
  */
 public record StatementTraits(
         Role role,
@@ -21,7 +19,7 @@ public record StatementTraits(
         Set<String> functions,
         int clockFreeFunctions,
         Rowid rowid,
-        int valueBytesMax) {
+        StatementDemand demand) {
     /** The statement that releases free pages. It runs in place of a {@code VACUUM} that cannot rebuild the file. */
     public static final String INCREMENTAL_VACUUM = "PRAGMA incremental_vacuum";
 
@@ -67,12 +65,12 @@ public record StatementTraits(
     }
 
     static StatementTraits of(Role role, String sql, Set<Effect> effects) {
-        return new StatementTraits(role, sql, effects, Set.of(), 0, Rowid.STAYS, StatementLimits.VALUE_BYTES_MAX);
+        return new StatementTraits(role, sql, effects, Set.of(), 0, Rowid.STAYS, StatementDemand.NONE);
     }
 
     /** Returns a copy of these traits with a different SQL string. */
     StatementTraits withSql(String text) {
-        return new StatementTraits(role, text, effects, functions, clockFreeFunctions, rowid, valueBytesMax);
+        return new StatementTraits(role, text, effects, functions, clockFreeFunctions, rowid, demand);
     }
 
     /**

@@ -7,6 +7,7 @@ import io.quorlite.internal.sql.common.SeededRandom;
 import io.quorlite.internal.sql.common.SessionMemory;
 import io.quorlite.internal.sql.common.SqlFailure;
 import io.quorlite.internal.sql.common.SqliteError;
+import io.quorlite.internal.sql.common.StatementLimits;
 import io.quorlite.internal.sql.legacy.StatementRecorder;
 import io.quorlite.internal.sql.pages.FileImage;
 import io.quorlite.internal.sql.statement.DatabaseDates;
@@ -223,7 +224,8 @@ public final class LeaderTransaction implements StatementExecutor {
             SqliteError error = SqliteError.of(e);
             SqlFailure limit = writer.limits().explain(error);
             SqlFailure failure = limit != null ? limit : error.isInterrupt() ? SqlFailure.cancelled() : error.failure();
-            throw isQuery && !writer.restartIfRolledBack() ? failure : undoStatement(failure);
+            boolean intact = isQuery && !(e instanceof StatementLimits.CutOffException);
+            throw intact && !writer.restartIfRolledBack() ? failure : undoStatement(failure);
         } catch (SessionMemory.LimitException e) {
             throw isQuery ? e.failure() : undoStatement(e.failure());
         }
@@ -390,7 +392,8 @@ public final class LeaderTransaction implements StatementExecutor {
         if (mode == Mode.RESTORATION) {
             writer.deadline().beginReplay();
         } else {
-            writer.limits().begin(traits.valueBytesMax());
+            boolean virtual = wroteVirtualTable || traits.writesVirtualTable();
+            writer.limits().begin(virtual ? traits.demand().besideVirtualTable() : traits.demand());
             writer.setInterruptible(true);
         }
     }

@@ -203,11 +203,9 @@ public final class SqliteDatabase<R> implements AutoCloseable {
     static SQLiteConnection connect(Path file, String parameters, boolean readOnly, int cacheKib) throws SQLException {
         SQLiteConfig config = new SQLiteConfig();
         config.setReadOnly(readOnly);
-        if (readOnly) {
-            // sqlite-jdbc already serializes a connection's calls, except for the interrupt, which needs no mutex.
-            // SQLite's own mutex would take a third of the time of a scan.
-            config.setOpenMode(SQLiteOpenMode.NOMUTEX);
-        }
+        // sqlite-jdbc already serializes a connection's calls, except for the interrupt, which needs no mutex. SQLite's
+        // own mutex would take a third of the time of a scan, and would keep other threads from lowering a limit.
+        config.setOpenMode(SQLiteOpenMode.NOMUTEX);
         config.setBusyTimeout(BUSY_MILLIS);
         if (System.getProperty("os.name", "").startsWith("Mac")) {
             config.enableFullSync(true); // a plain fsync leaves the data in the drive's cache

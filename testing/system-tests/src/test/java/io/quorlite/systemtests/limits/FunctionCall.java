@@ -16,7 +16,9 @@ import java.util.Random;
  * @param query a query with the column {@code v}; its only parameter is the size of the large value, in bytes
  */
 record FunctionCall(String function, String shape, Delivery delivery, String query) {
-    private static final int ARGUMENTS_MAX = 127;
+    /** The largest odd number within sqlite-jdbc's limit. Most JSON functions need an odd number. */
+    private static final int ARGUMENTS_MAX = 99;
+
     private static final int NESTING_MAX = 450;
 
     /** The number of leading arguments that are varied if a function takes any number. */
@@ -53,9 +55,15 @@ record FunctionCall(String function, String shape, Delivery delivery, String que
         List<FunctionCall> calls = new ArrayList<>();
         try (Statement statement = connection.createStatement();
                 ResultSet functions = statement.executeQuery(
-                        "SELECT name, narg, max(type <> 's') FROM pragma_function_list GROUP BY 1, 2 ORDER BY 1, 2")) {
+                        "SELECT name, narg, max(type <> 's'), max(type = 'w') FROM pragma_function_list"
+                                + " GROUP BY 1, 2 ORDER BY 1, 2")) {
             while (functions.next()) {
-                new Signature(functions.getString(1), functions.getInt(2), functions.getBoolean(3), random)
+                new Signature(
+                                functions.getString(1),
+                                functions.getInt(2),
+                                functions.getBoolean(3),
+                                functions.getBoolean(4),
+                                random)
                         .addCalls(calls);
             }
         }
@@ -69,7 +77,7 @@ record FunctionCall(String function, String shape, Delivery delivery, String que
     }
 
     /** A function with its number of arguments, which is negative if the function takes any number. */
-    private record Signature(String name, int arguments, boolean aggregates, Random random) {
+    private record Signature(String name, int arguments, boolean aggregates, boolean windows, Random random) {
         void addCalls(List<FunctionCall> calls) {
             int varied = arguments < 0 ? VARIED_MAX : arguments;
             for (int position = 0; position < varied; position++) {
@@ -88,6 +96,7 @@ record FunctionCall(String function, String shape, Delivery delivery, String que
                             call(List.of("a", almost, "'c'").subList(0, Math.min(varied, 3)))));
                 }
             }
+            addMultiplyingCalls(calls, varied);
             if (aggregates) {
                 String rows = "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < ?1) SELECT ";
                 String call = call(varied, 0, "i");
@@ -102,6 +111,22 @@ record FunctionCall(String function, String shape, Delivery delivery, String que
                     nested = call(varied, 0, nested);
                 }
                 calls.add(on(Value.TEXT, "deep nesting", nested));
+            }
+        }
+
+        /** Adds calls whose result may repeat an argument many times, and so needs no value of the largest size. */
+        private void addMultiplyingCalls(List<FunctionCall> calls, int varied) {
+            if (varied > 0) {
+                String deep = "printf('%.900c%s%.900c', '[', a, ']')";
+                calls.add(on(Value.LIST, "a multiplying depth", call(varied, 0, deep)));
+            }
+            if (varied > 1) {
+                calls.add(on(Value.LIST, "a multiplying separator", call(List.of("a", "a"))));
+            }
+            if (arguments < 0) {
+                String large = "SELECT printf('\"%.*c\"', min(16 * ?1, 16000000), 'a') AS a LIMIT 1";
+                String paths = "a" + ", '$'".repeat(ARGUMENTS_MAX - 1);
+                calls.add(of("a multiplying count", "SELECT " + call(List.of(paths)) + " AS v FROM (" + large + ")"));
             }
         }
 
@@ -121,7 +146,7 @@ record FunctionCall(String function, String shape, Delivery delivery, String que
         private FunctionCall on(Value value, String shape, String expression) {
             return of(
                     shape,
-                    "SELECT " + expression + " AS v FROM (SELECT " + value.sql
+                    "SELECT " + expression + (windows ? " OVER ()" : "") + " AS v FROM (SELECT " + value.sql
                             + " AS a LIMIT 1), (VALUES (1), (2), (3))");
         }
 

@@ -1,0 +1,34 @@
+package io.quorlite.internal.sql.common;
+
+/**
+ * The number of large values that a statement may hold within one row, where SQLite does not check for an interrupt.
+ *
+ * @param values all values that the statement computes or duplicates
+ * @param copies those of the values that SQLite allocates without checking its size limit first
+ */
+public record StatementDemand(int values, int copies) {
+    public static final StatementDemand NONE = new StatementDemand(0, 0);
+
+    /** The memory that the values of one statement share. */
+    static final int BYTES_MAX = 512 << 20;
+
+    private static final int VALUE_BYTES_MIN = 256 << 10;
+
+    /** Returns the size limit for one value or row. */
+    int valueBytesMax() {
+        return Math.max(VALUE_BYTES_MIN, Math.min(StatementLimits.VALUE_BYTES_MAX, BYTES_MAX / Math.max(1, values)));
+    }
+
+    /** Returns the memory that the statement may still allocate after {@link ResourceWatchdog} has stopped it. */
+    int unstoppableBytes() {
+        return values == 0 ? 0 : (int) Math.min(BYTES_MAX, (copies + 1L) * valueBytesMax());
+    }
+
+    /**
+     * Returns the demand of a statement during which a virtual table may write. FTS4 stores NULL for an index node
+     * above the size limit and reports no error, so only the copies lower that limit.
+     */
+    public StatementDemand besideVirtualTable() {
+        return new StatementDemand(Math.min(values, copies + 1), copies);
+    }
+}
