@@ -42,7 +42,7 @@
           <execution>
             <goals><goal>test-jar</goal></goals>
             <configuration>
-              <includes><include>io/quorlite/tls/TestCa*</include><include>io/quorlite/datastore/LoopbackCluster*</include><include>io/quorlite/internal/backup/TestEncryption*</include>
+              <includes><include>io/quorlite/tls/TestCa*</include><include>io/quorlite/datastore/LoopbackCluster*</include><include>io/quorlite/internal/migration/backup/TestEncryption*</include>
                 <include>io/quorlite/datastore/GrowingCluster*</include><include>io/quorlite/datastore/DatastoreAccess*</include>
                 <include>io/quorlite/internal/etcdformat/*Fixture*</include><include>io/quorlite/internal/backup/changes/TestSegments*</include></includes>
             </configuration>

@@ -370,7 +370,7 @@ paths:
       operationId: setLeaderDomain
       tags: [Members]
       summary: Keep the leader in a failure domain
-      description: Returns before leadership has moved. Needs cluster version 0.4.
+      description: Returns before leadership has moved.
       x-access: operate
       requestBody:
         required: true
@@ -432,7 +432,7 @@ paths:
       operationId: raiseRevision
       tags: [Maintenance]
       summary: Raise the revision, and compact the whole key history
-      description: A higher revision stays as it is. Needs cluster version 0.4.
+      description: A higher revision stays as it is.
       x-access: operate
       requestBody:
         required: true
@@ -709,7 +709,6 @@ paths:
           description: 'A field is invalid, or there are too many quotas. `NO_LIMIT`: the quota would have no limit.'
         default:
           $ref: '#/components/responses/Error'
-          description: '`NOT_FINALIZED`: the cluster version is below 0.4.'
     delete:
       operationId: removeQuota
       tags: [Maintenance]
@@ -1015,7 +1014,6 @@ paths:
         - $ref: '#/components/parameters/RestoreForce'
         - $ref: '#/components/parameters/OtherCluster'
         - $ref: '#/components/parameters/UnreachableMembers'
-        - $ref: '#/components/parameters/BeforeFinalize'
         - $ref: '#/components/parameters/BumpRevision'
         - $ref: '#/components/parameters/RevertUsers'
         - name: continues
@@ -1062,7 +1060,6 @@ paths:
         - $ref: '#/components/parameters/RestoreForce'
         - $ref: '#/components/parameters/OtherCluster'
         - $ref: '#/components/parameters/UnreachableMembers'
-        - $ref: '#/components/parameters/BeforeFinalize'
         - $ref: '#/components/parameters/BumpRevision'
         - $ref: '#/components/parameters/RevertUsers'
       requestBody:
@@ -1244,7 +1241,7 @@ paths:
       parameters:
         - name: tokenOnly
           in: query
-          description: Keeps the member, so that the node can store the token before its certificate is revoked. Release 0.5 ignores both parameters.
+          description: Keeps the member, so that the node can store the token before its certificate is revoked.
           schema: {type: boolean, default: false}
         - name: removeOnly
           in: query
@@ -1739,7 +1736,7 @@ components:
     RestoreForce:
       name: force
       in: query
-      description: Sets `otherCluster`, `unreachableMembers` and `beforeFinalize`.
+      description: Sets `otherCluster` and `unreachableMembers`.
       schema: {type: boolean, default: false}
     Plaintext:
       name: plaintext
@@ -1760,11 +1757,6 @@ components:
       name: unreachableMembers
       in: query
       description: Continues although members are unreachable. They load the backup when they return.
-      schema: {type: boolean, default: false}
-    BeforeFinalize:
-      name: beforeFinalize
-      in: query
-      description: Restores a cluster of version 0.1 whose members all run a later release, which rules out a rollback.
       schema: {type: boolean, default: false}
     BumpRevision:
       name: bumpRevision
@@ -2057,7 +2049,7 @@ components:
           description: Sorted by name. Absent if there are no SQL databases.
         clusterVersion:
           type: string
-          description: The version that all members support, such as `0.3`.
+          description: The version that all members support, such as `0.7`.
         sqlRoom:
           $ref: '#/components/schemas/SqlQuota'
           description: Absent if there is no SQL quota.
@@ -3068,7 +3060,7 @@ components:
           description: The time after which the cluster rolls the join back. Limited to the range 1 to 3600.
         arbiter:
           type: boolean
-          description: Whether the node joins as an arbiter. Needs cluster version 0.4.
+          description: Whether the node joins as an arbiter.
     JoinGrant:
       description: The identity and credentials of a new member.
       type: object

@@ -2,6 +2,7 @@ package io.quorlite;
 
 import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
@@ -33,6 +34,7 @@ class ArchitectureTest {
     private static final String[] DETERMINISTIC = packages(
             "auth mvcc roles system internal.auth internal.mvcc internal.lease internal.command internal.system internal.membership.roles internal.statemachine");
 
+    private static final String MIGRATION = "io.quorlite.internal.migration..";
     private static final String[] PURE = packages(
             "auth mvcc roles system internal.auth internal.mvcc internal.lease internal.command internal.system internal.membership.roles internal.integrity");
 
@@ -57,23 +59,23 @@ class ArchitectureTest {
             storage.files:
             storage.sqlite:    storage.files
             storage.disk:      storage.files storage.sqlite
-            storage.directory: auth command kvstore.. membership mvcc raft.. sql.storage storage.. system
+            storage.directory: auth command kvstore.. membership migration.checksum mvcc raft.. sql.storage storage.. system
             kvstore..:         auth lease mvcc statemachine storage.bundle storage.files storage.sqlite system
             raft..:            membership.roles metrics storage.files
             raft.jraft:        raft.transport
             raft.transport:    metrics
             etcdformat.bolt:
             etcdformat:        auth backup.checksum etcdformat.bolt kvstore.. lease mvcc storage.sqlite system
-            backup:            auth backup.checksum command etcdformat.. kvstore.. mvcc raft sql.storage storage.. system
+            backup:            auth backup.checksum command etcdformat.. kvstore.. migration.. mvcc raft sql.storage storage.. system
             sql.changes:
             sql.common:        command storage.sqlite
             sql.function:      command sql.common
             sql.statement:     command sql.common sql.function storage.sqlite
             sql.pages:         sql.common storage.files storage.sqlite
-            sql.legacy:        command sql.common sql.function sql.pages sql.statement storage.sqlite
-            sql.write:         command storage.files sql.common sql.function sql.legacy sql.pages sql.statement storage.sqlite
+            migration.sql:     command sql.common sql.function sql.pages sql.statement storage.sqlite
+            sql.write:         command storage.files sql.common sql.function migration.sql sql.pages sql.statement storage.sqlite
             sql.session:       command sql.changes sql.common sql.statement sql.write storage.sqlite
-            sql.storage:       command sql.changes sql.common sql.function sql.legacy sql.pages sql.session sql.statement sql.write storage.sqlite storage.files
+            sql.storage:       command sql.changes sql.common sql.function migration.sql sql.pages sql.session sql.statement sql.write storage.sqlite storage.files
             """;
 
     private static final DescribedPredicate<JavaClass> MAP_OR_SET =
@@ -152,8 +154,26 @@ class ArchitectureTest {
     }
 
     @ArchTest
-    static final ArchRule internalPackagesAreFreeOfCycles =
-            slices().matching("io.quorlite.internal.(**)").should().beFreeOfCycles();
+    static final ArchRule internalPackagesAreFreeOfCycles = slices().matching("io.quorlite.internal.(**)")
+            .should()
+            .beFreeOfCycles()
+            .ignoreDependency(DescribedPredicate.alwaysTrue(), resideInAPackage(MIGRATION));
+
+    /** The classes that pass the data of an earlier release to the code that reads it. */
+    private static final String MIGRATION_HOOKS = """
+            BackupHeader PackedBackup CommitGroupApplier GroupBuilder PageApplier WritableReplica
+            SqlParts PeriodicMemberTasks Salvage SingleNodeRecovery
+            """;
+
+    @ArchTest
+    static final ArchRule onlyTheHooksImportTheMigration = noClasses()
+            .that()
+            .resideOutsideOfPackage(MIGRATION)
+            .and()
+            .haveNameNotMatching(".*\\.(" + MIGRATION_HOOKS.strip().replaceAll("\\s+", "|") + ")(\\$.*)?")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage(MIGRATION);
 
     /** Internal classes use the API's value types and interfaces. Its entry points are built on top of them. */
     @ArchTest
@@ -247,7 +267,8 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule onlyTheStoresUseSqlite = noClasses()
             .that()
-            .resideOutsideOfPackages(packages("internal.storage.sqlite internal.kvstore.. internal.sql.."))
+            .resideOutsideOfPackages(
+                    packages("internal.storage.sqlite internal.kvstore.. internal.sql.. internal.migration.sql"))
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("java.sql..", "org.sqlite..");

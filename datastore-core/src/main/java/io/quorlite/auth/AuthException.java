@@ -43,11 +43,6 @@ public final class AuthException extends RuntimeException {
         /** Authentication cannot be enabled because the user root does not have the role root. */
         ROOT_ROLE_NOT_GRANTED,
         /**
-         * Users and roles are not available yet, because the rolling upgrade to the cluster version that introduced
-         * them has not been finalized.
-         */
-        NOT_FINALIZED,
-        /**
          * A name, user or role is too large to be stored in the cluster metadata, or there are too many users and
          * roles.
          */

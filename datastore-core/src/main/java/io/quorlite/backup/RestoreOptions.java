@@ -6,20 +6,13 @@ package io.quorlite.backup;
  *
  * @param otherCluster accepts a backup of another cluster
  * @param unreachableMembers continues although members do not respond; they load the backup when they return
- * @param beforeFinalize allows the restore while an upgrade from 0.1 is not finalized, if all members run a later
- *     release; a rollback to 0.1 is then impossible
  * @param bumpRevision the number of revisions to add to the backup's revision; 0 derives the number from the wall clock
  * @param revertUsers takes the users, the roles and the authentication setting from the backup, even if that brings
  *     back a deleted user or turns authentication off; {@link #FORCE} does not include it
  */
-public record RestoreOptions(
-        boolean otherCluster,
-        boolean unreachableMembers,
-        boolean beforeFinalize,
-        long bumpRevision,
-        boolean revertUsers) {
-    public static final RestoreOptions NONE = new RestoreOptions(false, false, false, 0, false);
-    public static final RestoreOptions FORCE = new RestoreOptions(true, true, true, 0, false);
+public record RestoreOptions(boolean otherCluster, boolean unreachableMembers, long bumpRevision, boolean revertUsers) {
+    public static final RestoreOptions NONE = new RestoreOptions(false, false, 0, false);
+    public static final RestoreOptions FORCE = new RestoreOptions(true, true, 0, false);
 
     public RestoreOptions {
         if (bumpRevision < 0) {

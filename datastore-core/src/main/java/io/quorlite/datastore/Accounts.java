@@ -10,9 +10,7 @@ import io.quorlite.internal.auth.AuthRecords;
 import io.quorlite.internal.concurrent.Callbacks;
 import io.quorlite.internal.concurrent.SerialChanges;
 import io.quorlite.internal.failure.ExceptionMapper;
-import io.quorlite.internal.membership.Feature;
 import io.quorlite.jdbc.session.internal.HeapBudget;
-import io.quorlite.members.ClusterVersion;
 import io.quorlite.system.SystemTxn;
 import java.util.List;
 import java.util.Optional;
@@ -32,43 +30,28 @@ public final class Accounts {
     private final Callbacks callbacks;
     private final Supplier<AuthState> auth;
     private final SystemRecords records;
-    private final ClusterVersion version;
     private final SerialChanges changes;
     private final Caller caller;
 
     Accounts(
             Supplier<AuthState> auth,
             SystemRecords records,
-            ClusterVersion version,
             SerialChanges changes,
             Caller caller,
             Callbacks callbacks) {
         this.callbacks = callbacks;
         this.auth = auth;
         this.records = records;
-        this.version = version;
         this.changes = changes;
         this.caller = caller;
     }
 
     /**
      * Applies a change to users or roles atomically. The change takes effect only if the caller still has the
-     * {@code root} role when it commits. Fails if the cluster version is below 0.2.
+     * {@code root} role when it commits.
      */
     public CompletableFuture<Void> change(AuthChange change) {
-        return callbacks.after(ExceptionMapper.translated(Feature.USERS_AND_ROLES
-                .check(version)
-                .thenCompose(reached -> reached
-                        ? changes.submit(() -> attempt(change))
-                        : CompletableFuture.failedFuture(notFinalized()))));
-    }
-
-    /** Returns the error for a cluster below version 0.2, whose older members would not enforce permissions. */
-    private static AuthException notFinalized() {
-        return new AuthException(
-                AuthException.Kind.NOT_FINALIZED,
-                "users and roles require cluster version 0.2 or later: upgrade every node. To finalize the upgrade,"
-                        + " which cannot be undone, run: node-agent upgrade finalize");
+        return callbacks.after(ExceptionMapper.translated(changes.submit(() -> attempt(change))));
     }
 
     /**

@@ -21,7 +21,7 @@ import java.util.function.Supplier;
  * find out whether the change took effect.
  *
  * <p>The <em>leader preference</em> consists of the arbiters and the leader domain. It is stored in the cluster, can be
- * changed on any member, and needs cluster version 0.4.
+ * changed on any member.
  *
  * <p>Thread-safe; no method blocks.
  */
@@ -30,9 +30,7 @@ public interface ClusterMembers {
     List<Member> all();
 
     /** Returns the removed members known to this member, with the names that they had. */
-    default List<Member> former() {
-        return List.of();
-    }
+    List<Member> former();
 
     /**
      * Checks whether applying {@code action} to a member now would endanger the quorum. Every operation that makes a
@@ -45,15 +43,13 @@ public interface ClusterMembers {
      * @param heardWithin voters that responded within this period count as reachable
      * @return a human-readable reason why the action is unsafe, or empty if it is safe
      */
-    default Optional<String> refusal(QuorumGuard.Action action, long memberId, Duration heardWithin) {
-        return Optional.empty();
-    }
+    Optional<String> refusal(QuorumGuard.Action action, long memberId, Duration heardWithin);
 
     /**
      * Registers a cleanup that deletes a member's system records after that member is removed from the cluster. The
      * cleanup also runs for members that were removed before this call.
      */
-    default void clearWithMember(MemberBelongings belongings) {}
+    void clearWithMember(MemberBelongings belongings);
 
     /**
      * Sets the source of this member's status on a topic, which other members fetch with {@link #statusOf}. The
@@ -61,63 +57,48 @@ public interface ClusterMembers {
      *
      * @param status called on a network thread, so it must not block
      */
-    default void publishStatus(String topic, Supplier<CompletableFuture<byte[]>> status) {}
+    void publishStatus(String topic, Supplier<CompletableFuture<byte[]>> status);
 
     /**
      * Fetches the status that another member {@linkplain #publishStatus publishes}. The result is empty if that member
      * publishes none on that topic. The future fails if that member is unreachable, or does not respond within two
      * seconds.
      */
-    default CompletableFuture<byte[]> statusOf(long memberId, String topic) {
-        return CompletableFuture.completedFuture(new byte[0]);
-    }
+    CompletableFuture<byte[]> statusOf(long memberId, String topic);
 
     /** Returns each member's replication progress, or an empty list if this member is not the leader. */
     List<MemberProgress> progress();
 
     /** Returns the ids of the arbiters, as known to this member. */
-    default Set<Long> arbiters() {
-        return Set.of();
-    }
+    Set<Long> arbiters();
 
     /**
      * Makes a member an arbiter, or an ordinary member again. An arbiter is a full replica that votes and can win an
      * election, but transfers leadership as soon as an ordinary voter is healthy and has caught up. Automatic role
      * management keeps an arbiter a voter.
      *
-     * <p>Fails with {@link DatastoreException.Kind#MEMBERSHIP} if there is no such member, or the cluster version is
-     * below 0.4.
+     * <p>Fails with {@link DatastoreException.Kind#MEMBERSHIP} if there is no such member.
      */
-    default CompletableFuture<Void> setArbiter(long memberId, boolean arbiter) {
-        return CompletableFuture.failedFuture(new UnsupportedOperationException("setArbiter"));
-    }
+    CompletableFuture<Void> setArbiter(long memberId, boolean arbiter);
 
     /**
      * Sets a member's failure domain, such as a rack or site. An empty string means unknown.
      *
      * @throws IllegalArgumentException if {@code domain} has more than 200 characters, or a control character
      */
-    default CompletableFuture<Void> setFailureDomain(long memberId, String domain) {
-        return CompletableFuture.failedFuture(new UnsupportedOperationException("setFailureDomain"));
-    }
+    CompletableFuture<Void> setFailureDomain(long memberId, String domain);
 
     /** Returns the leader domain as known to this member, or an empty string if there is none. */
-    default String leaderDomain() {
-        return "";
-    }
+    String leaderDomain();
 
     /**
      * Sets the failure domain in which the leader should be; an empty string means any. A leader elsewhere transfers
      * leadership to a voter in that domain after the voter has been healthy for ten seconds. A manual transfer out of
      * the domain stays in effect for ten minutes.
      *
-     * <p>Fails with {@link DatastoreException.Kind#MEMBERSHIP} if the cluster version is below 0.4.
-     *
      * @throws IllegalArgumentException if {@code domain} has more than 200 characters, or a control character
      */
-    default CompletableFuture<Void> setLeaderDomain(String domain) {
-        return CompletableFuture.failedFuture(new UnsupportedOperationException("setLeaderDomain"));
-    }
+    CompletableFuture<Void> setLeaderDomain(String domain);
 
     /**
      * Adds a learner (a non-voting member). Its id, name and address must be unused, and it must already be running: if

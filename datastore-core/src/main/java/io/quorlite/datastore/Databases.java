@@ -46,8 +46,7 @@ public final class Databases {
     }
 
     /**
-     * Creates an empty database, or does nothing if the name exists. Requires cluster version 0.2 or later: see
-     * {@link Datastore#finalizeUpgrade}.
+     * Creates an empty database, or does nothing if the name exists.
      *
      * @throws IllegalArgumentException if the name is invalid
      */

@@ -98,8 +98,7 @@ public final class Datastore implements AutoCloseable {
         this.membership =
                 callbacks.afterCallsOf(ClusterMembers.class, node.group().membership());
         this.hostClient = new StoreClient(node, Caller.HOST, callbacks);
-        this.logins = new Logins(
-                node.state()::auth, node.records(), node.version(), node.log().proposer(), node.tokens(), callbacks);
+        this.logins = new Logins(node.state()::auth, node.records(), node.log().proposer(), node.tokens(), callbacks);
         this.databases = new Databases(node.sql(), callbacks);
         this.memberOrders = MemberOrders.of(node, peersUseTls, callbacks);
     }
@@ -622,7 +621,8 @@ public final class Datastore implements AutoCloseable {
      * unlinked, so closing the channel frees its space. Blocks. Only a few such channels can be open at once, and the
      * store closes a channel that is read far too slowly.
      *
-     * @throws DatastoreException if another backup is in progress, or too many channels are open
+     * @throws DatastoreException if this member has no quorum, another backup is in progress, or too many channels are
+     *     open
      */
     public FileChannel openBackup() throws IOException {
         return openBackup(Set.of(), ReadLevel.LINEARIZABLE);

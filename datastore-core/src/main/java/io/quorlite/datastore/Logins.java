@@ -8,9 +8,7 @@ import io.quorlite.internal.concurrent.Callbacks;
 import io.quorlite.internal.failure.ExceptionMapper;
 import io.quorlite.internal.kv.proposal.Proposer;
 import io.quorlite.internal.kv.state.AuthTokens;
-import io.quorlite.internal.membership.Feature;
 import io.quorlite.internal.statemachine.Outcome;
-import io.quorlite.members.ClusterVersion;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -27,21 +25,13 @@ public final class Logins {
     private final Callbacks callbacks;
     private final Supplier<AuthState> auth;
     private final SystemRecords records;
-    private final ClusterVersion version;
     private final Proposer proposer;
     private final AuthTokens tokens;
 
-    Logins(
-            Supplier<AuthState> auth,
-            SystemRecords records,
-            ClusterVersion version,
-            Proposer proposer,
-            AuthTokens tokens,
-            Callbacks callbacks) {
+    Logins(Supplier<AuthState> auth, SystemRecords records, Proposer proposer, AuthTokens tokens, Callbacks callbacks) {
         this.callbacks = callbacks;
         this.auth = auth;
         this.records = records;
-        this.version = version;
         this.proposer = proposer;
         this.tokens = tokens;
     }
@@ -64,14 +54,7 @@ public final class Logins {
      *     changed since
      */
     public CompletableFuture<String> begin(String user, long revision) {
-        boolean understood = areNeeded() || Feature.USERS_AND_ROLES.isEnabled(version);
-        return callbacks.after(ExceptionMapper.translated(
-                understood
-                        ? propose(user, revision)
-                        // Authentication looks disabled on this member, and the cluster may have members of release
-                        // 0.1, which would stop at a login entry in the log. So first read the credentials
-                        // linearizably: that read fails unless authentication is in fact enabled.
-                        : credentials(user).thenCompose(known -> propose(user, revision))));
+        return callbacks.after(ExceptionMapper.translated(propose(user, revision)));
     }
 
     private CompletableFuture<String> propose(String user, long revision) {

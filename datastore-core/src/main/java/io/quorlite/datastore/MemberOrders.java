@@ -169,8 +169,7 @@ public final class MemberOrders {
     }
 
     /**
-     * Demotes a voter, even the leader, to a learner. Automatic role management, if enabled, may promote it again. The
-     * leader must run release 0.4 or later.
+     * Demotes a voter, even the leader, to a learner. Automatic role management, if enabled, may promote it again.
      *
      * @param force whether the demotion may cost the cluster its quorum
      */
@@ -179,9 +178,7 @@ public final class MemberOrders {
                 sendToLeader(MembershipRequest.of(Verb.DEMOTE, memberId, force ? MembershipRequest.FORCE : "")));
     }
 
-    /**
-     * Makes a voter the leader, or any other voter if {@code memberId} is 0. The leader must run release 0.4 or later.
-     */
+    /** Makes a voter the leader, or any other voter if {@code memberId} is 0. */
     public CompletableFuture<Void> transferLeadership(long memberId) {
         String from = Long.toString(replication.status().leaderId());
         return callbacks.after(poll(MembershipRequest.of(Verb.TRANSFER, memberId, from), new AtomicBoolean())
@@ -196,7 +193,6 @@ public final class MemberOrders {
     /**
      * Completes with the leader's reason why {@code action} on a member would cost the cluster its quorum, or with
      * empty if the action is safe. A refusal takes a few seconds, in which the leader waits for its voters to respond.
-     * The leader must run release 0.4 or later.
      */
     public CompletableFuture<Optional<String>> refusal(QuorumGuard.Action action, long memberId) {
         return callbacks.after(poll(MembershipRequest.of(Verb.CHECK, memberId, action.name()), new AtomicBoolean())

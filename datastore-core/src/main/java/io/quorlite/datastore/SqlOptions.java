@@ -25,12 +25,7 @@ public record SqlOptions(
     private static final Pattern NAME = Pattern.compile("[A-Za-z_][A-Za-z0-9_]{0,254}");
 
     /** A statement timeout of 10 minutes, and no functions or collations. */
-    public static final SqlOptions DEFAULT = new SqlOptions(Duration.ofMinutes(10), List.of(), List.of());
-
-    /** Creates settings without native extensions. */
-    public SqlOptions(Duration statementTimeout, List<Function> functions, List<Collation> collations) {
-        this(statementTimeout, functions, collations, List.of());
-    }
+    public static final SqlOptions DEFAULT = new SqlOptions(Duration.ofMinutes(10), List.of(), List.of(), List.of());
 
     public SqlOptions {
         extensions = List.copyOf(extensions);

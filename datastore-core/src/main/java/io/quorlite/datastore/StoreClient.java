@@ -6,7 +6,6 @@ import io.quorlite.auth.Rights;
 import io.quorlite.internal.concurrent.Callbacks;
 import io.quorlite.internal.failure.ExceptionMapper;
 import io.quorlite.internal.kv.watch.CallerWatches;
-import io.quorlite.internal.membership.Feature;
 import io.quorlite.internal.node.MemberNode;
 import io.quorlite.mvcc.Op;
 import io.quorlite.mvcc.OpResult;
@@ -50,8 +49,7 @@ public final class StoreClient {
 
     /** Returns the API for administering users and roles on behalf of the caller. */
     public Accounts accounts() {
-        return new Accounts(
-                node.state()::auth, node.records(), node.version(), node.accountChanges(), caller, callbacks);
+        return new Accounts(node.state()::auth, node.records(), node.accountChanges(), caller, callbacks);
     }
 
     public CompletableFuture<OpResult.Put> put(Op.Put put) {
@@ -84,16 +82,10 @@ public final class StoreClient {
     /**
      * Raises the store's revision to at least {@code revision}, compacts the whole history, and completes with the new
      * revision. Clients that watch from an earlier revision, such as a revision that they got from another store, then
-     * get a compaction error. Needs the root role and cluster version 0.4.
+     * get a compaction error. Needs the root role.
      */
     public CompletableFuture<Long> raiseRevision(long revision) {
-        return callbacks.after(ExceptionMapper.translated(Feature.RAISED_REVISIONS
-                .check(node.version())
-                .thenCompose(supported -> supported
-                        ? node.writes().raiseRevision(revision, caller)
-                        : CompletableFuture.failedFuture(new DatastoreException(
-                                DatastoreException.Kind.MEMBERSHIP,
-                                "raising the revision needs cluster version 0.4; finalize the upgrade first")))));
+        return callbacks.after(ExceptionMapper.translated(node.writes().raiseRevision(revision, caller)));
     }
 
     /**

@@ -5,6 +5,7 @@ import io.quorlite.internal.membership.VersionRecords;
 import io.quorlite.replication.ReplicationException;
 import io.quorlite.system.SystemRecord;
 import io.quorlite.system.SystemTxn;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -15,7 +16,7 @@ import java.util.concurrent.TimeoutException;
 /**
  * The cluster version: the release whose commands all members are guaranteed to support. A later release's commands
  * must not enter the Raft log until the upgrade to that release is finalized. {@code VersionKeeper} stores the version
- * in a system record; without the record, it is {@link Release#FIRST}.
+ * in a system record; it is never below {@link Release#FLOOR}.
  *
  * <p>Check {@link #isAtLeast} before each command that an older member would not understand. The check only reads a
  * field, and its result never changes from true to false.
@@ -102,8 +103,7 @@ public final class ClusterVersion {
 
     /**
      * Checks that this binary can open the cluster's data, that is, that the cluster version is not newer than the
-     * binary's release. The cluster version may be any number of releases older. Skipping a minor version is rejected
-     * only by the commands {@code node-agent join} and {@code node-agent upgrade run}.
+     * binary's release.
      *
      * @throws VersionSkewException if an upgrade to a later release has been finalized
      */
@@ -115,10 +115,7 @@ public final class ClusterVersion {
         }
     }
 
-    /**
-     * Returns the release that a member last reported, if any. The result may be outdated: release 0.1 does not report
-     * itself, so a downgrade to 0.1 leaves the earlier report in place.
-     */
+    /** Returns the release that a member last reported, if any. The member may have been downgraded since. */
     public Optional<Release> of(long memberId) {
         return MemberRelease.of(records, memberId).map(MemberRelease::release);
     }
@@ -160,6 +157,6 @@ public final class ClusterVersion {
     }
 
     private Release recorded() {
-        return VersionRecords.read(records).orElse(assumed);
+        return Collections.max(List.of(VersionRecords.read(records).orElse(assumed), Release.FLOOR));
     }
 }

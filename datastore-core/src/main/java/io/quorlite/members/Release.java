@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A release version without the patch number, such as {@code 0.2}. All patch versions of a release are fully
+ * A release version without the patch number, such as {@code 0.7}. All patch versions of a release are fully
  * compatible. Members of adjacent releases can work together; see {@link ClusterVersion}.
  */
 public record Release(int major, int minor) implements Comparable<Release> {
@@ -15,16 +15,16 @@ public record Release(int major, int minor) implements Comparable<Release> {
     public static final Release THIS = new Release(0, 7);
 
     /**
-     * Release 0.1, the first release. It stores no version information, so a member or cluster without a stored version
-     * is assumed to run it.
+     * The oldest release that can run in one cluster with this one. A cluster with a lower version, or with none,
+     * counts as having this version, and admits no older member until it has stored it.
      */
-    public static final Release FIRST = new Release(0, 1);
+    public static final Release FLOOR = new Release(0, 6);
 
     private static final Pattern VERSION = Pattern.compile("(\\d{1,6})\\.(\\d{1,6})(?:[.-].*)?");
     private static final Comparator<Release> ORDER =
             Comparator.comparingInt(Release::major).thenComparingInt(Release::minor);
 
-    /** Parses a version such as {@code 0.2.1-SNAPSHOT}. Returns empty if the string is not a version. */
+    /** Parses a version such as {@code 0.7.1-SNAPSHOT}. Returns empty if the string is not a version. */
     public static Optional<Release> of(String version) {
         Matcher numbers = VERSION.matcher(version);
         return numbers.matches()

@@ -7,6 +7,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -217,4 +218,10 @@ public interface Replication extends AutoCloseable {
     /** Stops replication: transfers leadership if that is quick, then closes the log. Idempotent. */
     @Override
     void close();
+
+    /**
+     * Sets the condition under which this member neither starts beside a peer of an older release, nor connects to one.
+     * Call it before {@link #start}. The condition must not block.
+     */
+    default void rejectOlderPeersWhile(BooleanSupplier condition) {}
 }

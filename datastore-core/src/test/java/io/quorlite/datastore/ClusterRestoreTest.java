@@ -11,6 +11,7 @@ import io.quorlite.backup.RestorePlan;
 import io.quorlite.datastore.DatastoreException.Kind;
 import io.quorlite.internal.backup.BackupFiles;
 import io.quorlite.internal.backup.online.PreRestoreData;
+import io.quorlite.members.Release;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
 import io.quorlite.mvcc.KeyValue;
@@ -133,7 +134,7 @@ class ClusterRestoreTest {
         put(asked, "a", "1");
         asked.backup(file);
         put(asked, "later", "1");
-        await("the cluster's version", () -> asked.version().isAtLeast(0, 2));
+        await("the cluster's version", () -> asked.version().isAtLeast(0, Release.THIS.minor()));
         int away = cluster.follower();
         cluster.stop(away);
 
@@ -279,22 +280,5 @@ class ClusterRestoreTest {
     private static List<KeyValue> keys(Datastore store) throws Exception {
         return get(store.range(Op.Range.of(KeyRange.all()), ReadLevel.LINEARIZABLE))
                 .kvs();
-    }
-
-    @Test
-    void rejectsForcedRestoreIfUnreachableMemberMayRunVersion01() throws Exception {
-        Datastore asked = cluster.member(cluster.leader());
-        put(asked, "a", "1");
-        asked.backup(file);
-        put(asked, "later", "1");
-        await("the cluster's version", () -> asked.version().isAtLeast(0, 2));
-        int away = cluster.follower();
-        cluster.stop(away);
-        get(asked.system().commit(SystemTxn.put("version/cluster", Bytes.utf8("0.1"))));
-        await("version 0.1", () -> !asked.version().isAtLeast(0, 2));
-
-        assertThatThrownBy(() -> asked.restoreCluster(file, true, bytes -> {}))
-                .hasMessageContaining("no response from n" + away + ", which may still run version 0.1");
-        assertThat(keys(asked)).hasSize(2);
     }
 }

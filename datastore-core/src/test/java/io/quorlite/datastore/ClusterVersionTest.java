@@ -6,8 +6,6 @@ import static io.quorlite.testing.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorlite.auth.AuthChange;
-import io.quorlite.auth.Caller;
 import io.quorlite.members.Release;
 import io.quorlite.members.VersionSkewException;
 import io.quorlite.mvcc.Bytes;
@@ -36,47 +34,38 @@ class ClusterVersionTest {
         Path backup = temp.resolve("backup");
         DatastoreConfig config = DatastoreConfig.inDirectory(temp.resolve("n1"));
         try (Datastore store = Datastore.open(config)) {
-            assertThat(store.version().isAtLeast(0, 2)).isTrue();
+            assertThat(store.version().isAtLeast(0, Release.THIS.minor())).isTrue();
             put(store, "key", "value");
             await("the record", () -> store.system().get(RECORD).isPresent());
             store.backup(backup);
         }
         try (Datastore store = Datastore.open(config)) {
-            assertThat(store.version().isAtLeast(0, 2)).isTrue();
+            assertThat(store.version().isAtLeast(0, Release.THIS.minor())).isTrue();
             get(store.finalizeUpgrade());
         }
         DatastoreConfig restored = DatastoreConfig.inDirectory(temp.resolve("n2"));
         Datastore.restore(backup, restored);
         try (Datastore store = Datastore.open(restored)) {
-            assertThat(store.version().isAtLeast(0, 2)).isTrue();
+            assertThat(store.version().isAtLeast(0, Release.THIS.minor())).isTrue();
         }
     }
 
     /** A store that release 0.1 wrote has no version record. */
     @Test
-    void storeWithoutVersionRecordStaysAtFirstVersionUntilFinalized() throws Exception {
+    void storeWithoutVersionRecordRisesToTheFloorAndThenAwaitsFinalization() throws Exception {
         DatastoreConfig config = DatastoreConfig.inDirectory(temp.resolve("n1"));
         try (Datastore store = Datastore.open(config)) {
             await("its beginning", () -> Files.notExists(temp.resolve("n1/founding")));
             get(store.system().commit(new SystemTxn(List.of(), List.of(new SystemTxn.Change(RECORD, null)))));
         }
         try (Datastore store = Datastore.open(config)) {
-            assertThat(get(store.version().reaches(0, 2))).isFalse();
-            Path backup = temp.resolve("backup");
-            store.backup(backup);
-            assertThatThrownBy(() -> store.restoreCluster(backup, false, bytes -> {}))
-                    .hasMessageContaining("finalize the upgrade first");
-            Accounts accounts = store.client(Caller.HOST).accounts();
-            assertThatThrownBy(() -> get(accounts.change(AuthChange.addUser("root", null))))
-                    .as("users, whom older members would not ask for")
-                    .hasMessageContaining("run: node-agent upgrade finalize");
-            assertThatThrownBy(() -> get(store.databases().create("app")))
-                    .as("SQL databases, whose rounds older members would stop at")
-                    .hasMessageContaining("run: node-agent upgrade finalize");
-            get(store.finalizeUpgrade());
-            assertThat(store.version().isAtLeast(0, 2)).isTrue();
             get(store.databases().create("app"));
-            get(accounts.change(AuthChange.addUser("root", null)));
+            await("the version record", () -> store.system().get(RECORD).isPresent());
+            assertThat(store.version().current()).isEqualTo(Release.FLOOR);
+
+            get(store.finalizeUpgrade());
+
+            assertThat(store.version().current()).isEqualTo(Release.THIS);
         }
     }
 
@@ -100,11 +89,11 @@ class ClusterVersionTest {
         try (LoopbackCluster cluster = new LoopbackCluster(temp, settings -> {})) {
             Datastore first = cluster.start(0);
             cluster.start(1);
-            await("the cluster's version", () -> first.version().isAtLeast(0, 2));
+            await("the cluster's version", () -> first.version().isAtLeast(0, Release.THIS.minor()));
             first.databases().dataSource("app").getConnection().close();
 
             Datastore late = cluster.start(2);
-            await("the late founder's version", () -> late.version().isAtLeast(0, 2));
+            await("the late founder's version", () -> late.version().isAtLeast(0, Release.THIS.minor()));
             late.databases().dataSource("app").getConnection().close();
         }
     }
@@ -114,7 +103,8 @@ class ClusterVersionTest {
     void newClusterReachesCurrentVersionAutomatically() throws Exception {
         try (LoopbackCluster cluster = new LoopbackCluster(temp, settings -> {}).startAll()) {
             for (Datastore store : cluster.members()) {
-                assertThat(get(store.version().reaches(0, 2))).isTrue();
+                assertThat(get(store.version().reaches(0, Release.THIS.minor())))
+                        .isTrue();
             }
             assertThat(cluster.member(0).system().list("version/"))
                     .extracting(SystemRecord::name)

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorlite.datastore.DatastoreException.Kind;
-import io.quorlite.internal.kv.lease.LeaseRequest;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyEvent;
 import io.quorlite.mvcc.KeyRange;
@@ -16,7 +15,6 @@ import io.quorlite.mvcc.Op;
 import io.quorlite.mvcc.OpResult;
 import io.quorlite.mvcc.RangeResult;
 import io.quorlite.replication.Member;
-import io.quorlite.replication.ReplicationException;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
@@ -83,15 +81,6 @@ class DatastoreClusterTest {
             }
 
             assertThat(get(follower.leaseTimeToLive(lease.id(), true)).keys()).isEqualTo(keys);
-
-            // A member of an earlier version asks the leader for the keys, too.
-            byte[] question = new LeaseRequest(LeaseRequest.Kind.TIME_TO_LIVE_WITH_KEYS, lease.id()).encode();
-            assertThatThrownBy(() ->
-                            get(DatastoreAccess.node(follower).replication().askLeader(question)))
-                    .cause()
-                    .isInstanceOfSatisfying(
-                            ReplicationException.class,
-                            refused -> assertThat(refused.kind()).isEqualTo(ReplicationException.Kind.TOO_LARGE));
         }
     }
 

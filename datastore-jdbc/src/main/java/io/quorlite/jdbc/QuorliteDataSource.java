@@ -102,7 +102,7 @@ public final class QuorliteDataSource implements DataSource {
 
     /**
      * Returns a listener for the changes of these tables or views, or of the whole database if none is named. Does not
-     * connect. The member must run release 0.5 or later.
+     * connect.
      *
      * @throws IllegalArgumentException if the names exceed 16,384 characters together
      */

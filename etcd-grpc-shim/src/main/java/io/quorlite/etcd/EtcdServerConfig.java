@@ -66,53 +66,6 @@ public record EtcdServerConfig(
         }
     }
 
-    /** Creates settings with no CORS origins and the default authentication settings. */
-    public EtcdServerConfig(
-            List<SocketAddress> listen,
-            String version,
-            Duration electionTimeout,
-            int requestBytesMax,
-            int concurrentStreamsMax,
-            @Nullable Security security,
-            @Nullable ClientLimits clients,
-            @Nullable Duration watchProgressInterval) {
-        this(
-                listen,
-                version,
-                electionTimeout,
-                requestBytesMax,
-                concurrentStreamsMax,
-                security,
-                clients,
-                watchProgressInterval,
-                Set.of(),
-                AccessConfig.DEFAULT);
-    }
-
-    /**
-     * Creates settings with client limits derived from the process, the store's watch progress interval, no CORS
-     * origins and the default authentication settings.
-     */
-    public EtcdServerConfig(
-            List<SocketAddress> listen,
-            String version,
-            Duration electionTimeout,
-            int requestBytesMax,
-            int concurrentStreamsMax,
-            @Nullable Security security) {
-        this(
-                listen,
-                version,
-                electionTimeout,
-                requestBytesMax,
-                concurrentStreamsMax,
-                security,
-                null,
-                null,
-                Set.of(),
-                AccessConfig.DEFAULT);
-    }
-
     ClientLimits clientLimits() {
         return clients == null ? ClientLimits.ofThisProcess() : clients;
     }

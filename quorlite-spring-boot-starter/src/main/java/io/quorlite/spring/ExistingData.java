@@ -38,7 +38,7 @@ record ExistingData(ConfigurableListableBeanFactory beans) implements Instantiat
     static final class NoUrl implements Condition {
         @Override
         public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
-            // A test that excludes Boot's data source wants none. A persistent node keeps providing one, as in 0.5.
+            // A test that excludes Boot's data source wants none. A persistent node keeps providing one.
             if (context.getEnvironment().getProperty("quorlite.temporary", Boolean.class, false)
                     && ConditionEvaluationReport.get(Objects.requireNonNull(context.getBeanFactory()))
                             .getExclusions()

@@ -64,7 +64,7 @@ final class GrpcSqlTransport implements SqlTransport, ResponseListener {
         return "true".equals(responseHeaders.get(SessionStream.IS_LEADER));
     }
 
-    /** Returns whether the member reported that it is not the leader. A member of release 0.2 reports no role. */
+    /** Returns whether the member reported that it is not the leader. */
     boolean isFollower() {
         return responseHeaders.containsKey(SessionStream.IS_LEADER) && !isLeader();
     }

@@ -2,6 +2,8 @@ package io.quorlite.internal.backup;
 
 import io.quorlite.backup.Backup;
 import io.quorlite.backup.DamagedBackupException;
+import io.quorlite.internal.migration.backup.EncryptedBackup;
+import io.quorlite.internal.migration.backup.EncryptionHeader;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** Converts between a {@link Backup} and the rows of the table {@code backup} in a backup file. */
-final class BackupMetadata {
+public final class BackupMetadata {
     /**
      * The format identifier in the metadata of a backup without SQL databases. A release cannot restore a backup whose
      * identifier it does not know.
@@ -31,7 +31,7 @@ final class BackupMetadata {
     private BackupMetadata() {}
 
     /** Returns a copy of {@code backup} that lists the included and the missing SQL databases. */
-    static Backup withDatabases(Backup backup, Collection<String> names, Collection<String> missingNames) {
+    public static Backup withDatabases(Backup backup, Collection<String> names, Collection<String> missingNames) {
         return new Backup(
                 backup.clusterId(),
                 backup.clusterName(),
@@ -46,7 +46,7 @@ final class BackupMetadata {
                 backup.lineage());
     }
 
-    static Map<String, String> toRows(Backup backup) {
+    public static Map<String, String> toRows(Backup backup) {
         Map<String, String> metadata = new TreeMap<>();
         metadata.put("format", backup.databases().isEmpty() ? FORMAT : FORMAT_WITH_DATABASES);
         metadata.put("cluster_id", String.format("%016x", backup.clusterId()));
@@ -74,7 +74,7 @@ final class BackupMetadata {
      *
      * @throws DamagedBackupException if the metadata is missing or malformed, or has a newer format
      */
-    static Backup parse(Map<String, String> metadata) throws DamagedBackupException {
+    public static Backup parse(Map<String, String> metadata) throws DamagedBackupException {
         String format = metadata.get("format");
         if (format == null) {
             throw new DamagedBackupException("the file is a Quorlite database, but not a backup");

@@ -11,19 +11,19 @@ import java.util.Map;
  * The text of a backup's header: a first line that names the format, lines with a name and a value, a line with the
  * SHA-256 of the preceding text, and an empty line.
  */
-final class HeaderLines {
+public final class HeaderLines {
     /**
      * The header size limit in bytes. Leaves ample space for the names of the 1,000 SQL databases that a cluster can
      * have.
      */
-    static final int BYTES_MAX = 1 << 20;
+    public static final int BYTES_MAX = 1 << 20;
 
     private static final String HASH = "\nsha256 ";
 
     private HeaderLines() {}
 
     /** Returns the header's bytes. {@code firstLine} includes its line break. */
-    static byte[] format(String firstLine, Map<String, String> values) {
+    public static byte[] format(String firstLine, Map<String, String> values) {
         StringBuilder lines = new StringBuilder(firstLine);
         values.forEach((name, value) -> lines.append(name)
                 .append(' ')
@@ -38,7 +38,7 @@ final class HeaderLines {
      *
      * @throws DamagedBackupException if the first line differs or the checksum does not match
      */
-    static Map<String, String> parse(String firstLine, String text) throws DamagedBackupException {
+    public static Map<String, String> parse(String firstLine, String text) throws DamagedBackupException {
         int end = text.lastIndexOf(HASH);
         if (!text.startsWith(firstLine)
                 || end < firstLine.length()
@@ -58,7 +58,7 @@ final class HeaderLines {
         return sha256(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    static String sha256(byte[] bytes) {
+    public static String sha256(byte[] bytes) {
         return HexFormat.of().formatHex(Sha256.of(bytes));
     }
 }

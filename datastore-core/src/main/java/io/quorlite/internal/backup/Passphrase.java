@@ -92,7 +92,7 @@ public final class Passphrase {
         return derive(text, salt, iterations);
     }
 
-    static byte[] derive(String decoding, byte[] salt, int iterations) {
+    public static byte[] derive(String decoding, byte[] salt, int iterations) {
         PBEKeySpec spec = new PBEKeySpec(decoding.toCharArray(), salt, iterations, DERIVED_BYTES * Byte.SIZE);
         try {
             return SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256")
@@ -104,7 +104,7 @@ public final class Passphrase {
     }
 
     /** Returns the passphrase string from which the key of a new backup is derived. */
-    String text() {
+    public String text() {
         return text;
     }
 
@@ -112,7 +112,7 @@ public final class Passphrase {
      * Returns the candidate passphrase strings for decrypting a backup. There can be several, because release 0.2
      * decoded the passphrase file differently.
      */
-    List<String> decodings() {
+    public List<String> decodings() {
         return Stream.of(text, textOfRelease02, BYTE_ORDER_MARK + text)
                 .distinct()
                 .toList();

@@ -47,10 +47,7 @@ public sealed interface Command
     /** Compacts the key-value history up to {@code revision}, as etcd's Compact call does. */
     record Compact(long revision) implements Command {}
 
-    /**
-     * Raises the store's revision to {@code revision}, unless it is higher, and compacts the whole history. Needs
-     * cluster version 0.4.
-     */
+    /** Raises the store's revision to {@code revision}, unless it is higher, and compacts the whole history. */
     record RaiseRevision(long revision) implements Command {}
 
     /**

@@ -3,9 +3,9 @@ package io.quorlite.internal.command;
 import java.util.List;
 
 /**
- * A commit group in the form of statements, which every member executes. Only clusters of version 0.2 use this form;
- * see {@link PageChunk}. {@code sequence} and {@code baseHash} identify the database state on which the leader ran
- * them; on any other state the group is a no-op.
+ * A commit group in the form of statements, which every member executes. Only the logs of an earlier release have this
+ * form; see {@link PageChunk}. {@code sequence} and {@code baseHash} identify the database state on which the leader
+ * ran them; on any other state the group is a no-op.
  *
  * @param database the id of the database
  * @param sequence the previous commit group's sequence number plus one
@@ -28,21 +28,6 @@ public record CommitGroup(
         implements SqlEntry {
     public CommitGroup {
         transactions = List.copyOf(transactions);
-    }
-
-    /**
-     * Returns whether {@code other} is the same commit group, for example a copy read back from the log. The
-     * transactions' random seeds distinguish groups that are otherwise equal.
-     */
-    public boolean isSame(CommitGroup other) {
-        return sequence == other.sequence
-                && baseHash == other.baseHash
-                && resultHash == other.resultHash
-                && seeds().equals(other.seeds());
-    }
-
-    private List<Long> seeds() {
-        return transactions.stream().map(SqlTransaction::seed).toList();
     }
 
     @Override

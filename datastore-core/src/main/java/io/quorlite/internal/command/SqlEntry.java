@@ -3,8 +3,8 @@ package io.quorlite.internal.command;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The command in a log entry that changes one SQL database: a chunk of changed pages, or the statements that clusters
- * of version 0.2 replicate.
+ * The command in a log entry that changes one SQL database: a chunk of changed pages, or the statements in the log of
+ * an earlier release.
  */
 public sealed interface SqlEntry extends Command permits PageChunk, CommitGroup {
     /** Returns the id of the database. */

@@ -53,11 +53,6 @@ public record SqlStatement(
         return bytes;
     }
 
-    /** Returns a copy of this statement with the given SQLite result code. */
-    public SqlStatement failedWith(int code) {
-        return new SqlStatement(text, delayMillis, countsChanges, clockFreeFunctions, sessionState, code, parameters);
-    }
-
     /**
      * The values of {@code last_insert_rowid()} and {@code changes()} that the client's earlier statements produced.
      *

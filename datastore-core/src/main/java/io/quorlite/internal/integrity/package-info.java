@@ -41,7 +41,6 @@
  *       members have been compared again.
  *   <li>A restore replaces the data of all members at once, so all of them start over.
  *   <li>SQL databases are not covered. Members compare the results of each SQL transaction instead.
- *   <li>Members of version 0.1 report no hashes. While the cluster has such a member, nothing is compared.
  * </ul>
  */
 @NullMarked

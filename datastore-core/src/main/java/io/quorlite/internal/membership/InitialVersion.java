@@ -6,6 +6,7 @@ import io.quorlite.members.Release;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.Replication;
 import io.quorlite.system.SystemTxn;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -53,10 +54,15 @@ final class InitialVersion {
         // A member that created the cluster alone has used this release's commands from the start, so the releases of
         // members that joined since do not matter.
         Optional<Release> first = version.isSoleFounder() ? Optional.of(Release.THIS) : oldestReported();
-        if (first.isPresent() && busy.compareAndSet(false, true)) {
-            log.info("setting the new cluster's initial version to {}", first.get());
-            var unused = records.commit(new SystemTxn(
-                            List.of(version.view().unchanged()), List.of(VersionRecords.changeTo(first.get()))))
+        first.ifPresent(oldest -> store(Collections.max(List.of(oldest, Release.FLOOR))));
+    }
+
+    /** Proposes the cluster version, unless a proposal is in flight. */
+    void store(Release release) {
+        SystemTxn.Condition unchanged = version.view().unchanged();
+        if (!version.reachesFloor() && busy.compareAndSet(false, true)) {
+            log.info("setting the cluster version to {}", release);
+            var unused = records.commit(new SystemTxn(List.of(unchanged), List.of(VersionRecords.changeTo(release))))
                     .whenComplete((done, failure) -> busy.set(false));
         }
     }

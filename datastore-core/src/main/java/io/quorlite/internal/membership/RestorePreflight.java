@@ -37,7 +37,7 @@ public final class RestorePreflight {
      * @param number unique for each request
      * @param bytes the backup's size
      * @param schema the backup's schema version
-     * @param indexBytes the heap that the backup's key index needs; release 0.2 omits this (read as 0) and ignores it
+     * @param indexBytes the heap that the backup's key index needs
      */
     public record Request(long number, long bytes, long schema, long indexBytes) {
         private String text() {

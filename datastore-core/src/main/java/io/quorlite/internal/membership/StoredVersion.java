@@ -30,6 +30,12 @@ public final class StoredVersion {
         return VersionRecords.read(records).isPresent();
     }
 
+    boolean reachesFloor() {
+        return VersionRecords.read(records)
+                .filter(stored -> stored.compareTo(Release.FLOOR) >= 0)
+                .isPresent();
+    }
+
     /**
      * Returns the stored cluster version, or the version passed to the constructor if none is stored.
      * {@link ClusterVersion#current} reflects a change slightly later than this method.

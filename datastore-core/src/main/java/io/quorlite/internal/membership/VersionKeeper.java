@@ -16,7 +16,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
@@ -39,11 +38,13 @@ public final class VersionKeeper implements MemberBelongings {
     private final ClusterRecords records;
     private final StoredVersion version;
     private final BooleanSupplier founding;
-    private final Consumer<Release> versionListener;
+    private final BooleanSupplier corrupt;
+    private final Runnable versionListener;
     private final VersionPoll versionPoll;
     private final InitialVersion initialVersion;
     private final AtomicBoolean publishing = new AtomicBoolean();
     private volatile boolean changed = true;
+    private volatile boolean hasData;
     private int ticksToSkip; // used only by the ticking thread
 
     /**
@@ -51,7 +52,9 @@ public final class VersionKeeper implements MemberBelongings {
      *
      * @param founding whether this member is one of a new cluster's initial members and has not yet seen a stored
      *     cluster version
-     * @param versionListener receives the cluster version, repeatedly
+     * @param hadData whether this member had applied an entry when it started
+     * @param corrupt whether this member cannot read the stored version
+     * @param versionListener runs repeatedly after the cluster has stored a version of at least {@link Release#FLOOR}
      * @param random generates {@link VersionPoll} request numbers that differ from those of other members
      */
     public VersionKeeper(
@@ -59,13 +62,17 @@ public final class VersionKeeper implements MemberBelongings {
             ClusterRecords records,
             StoredVersion version,
             BooleanSupplier founding,
-            Consumer<Release> versionListener,
+            BooleanSupplier corrupt,
+            boolean hadData,
+            Runnable versionListener,
             LongSupplier random,
             LongSupplier nanoClock) {
         this.replication = replication;
         this.records = records;
         this.version = version;
         this.founding = founding;
+        this.corrupt = corrupt;
+        this.hasData = hadData;
         this.versionListener = versionListener;
         this.versionPoll = new VersionPoll(replication, records, version, random, nanoClock);
         this.initialVersion = new InitialVersion(replication, records, version, nanoClock);
@@ -134,26 +141,40 @@ public final class VersionKeeper implements MemberBelongings {
             return false; // no leader, or this member has not been added yet
         }
         boolean reported = publishRelease(self);
-        if (version.exists()) {
+        boolean forming = founding.getAsBoolean() && !corrupt.getAsBoolean();
+        if (version.reachesFloor()) {
             reportVersion();
-        } else if (founding.getAsBoolean() && (status.isLeader() || version.isSoleFounder())) {
+        } else if (isBelowFloor() && status.isLeader()) {
+            initialVersion.store(Release.FLOOR);
+        } else if (forming && (status.isLeader() || version.isSoleFounder())) {
             initialVersion.poll();
+        } else if (!hasData && version.exists()) {
+            // a joining member may be replaying an old part of the log
+            var unused = records.sync().thenRun(() -> hasData = true);
         }
-        if (!founding.getAsBoolean()) {
+        if (!founding.getAsBoolean() || corrupt.getAsBoolean()) {
             version.markFormed();
         }
         versionPoll.tick();
-        return reported && version.exists() && !founding.getAsBoolean() && versionPoll.isIdle();
+        return reported && version.reachesFloor() && !forming && versionPoll.isIdle();
+    }
+
+    /** Calls the listener without waiting for a {@link #tick}, if the version is stored. Any thread may call it. */
+    public void reportVersion() {
+        if (version.reachesFloor()) {
+            versionListener.run();
+        }
     }
 
     /**
-     * Passes the stored cluster version, if there is one, to the listener without waiting for a {@link #tick}. Any
-     * thread may call it.
+     * Returns whether the cluster's data is from before {@link Release#FLOOR}, so that its other members may not
+     * understand this member's log entries. Returns false while this member is joining or founding the cluster.
      */
-    public void reportVersion() {
-        if (version.exists()) {
-            versionListener.accept(version.get());
-        }
+    public boolean isBelowFloor() {
+        return hasData
+                && !corrupt.getAsBoolean()
+                && !version.reachesFloor()
+                && (version.exists() || !founding.getAsBoolean());
     }
 
     /**

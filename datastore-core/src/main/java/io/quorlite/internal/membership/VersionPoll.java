@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Raises the cluster version to this release once all members confirm that they run it. A release that a member
  * reported earlier is no proof, because the member may have been downgraded since. So this class stores a request with
- * a fresh random number in the cluster metadata, and each member reports its release again with that number. A member
- * of release 0.1 does not respond. Thread-safe.
+ * a fresh random number in the cluster metadata, and each member reports its release again with that number.
+ * Thread-safe.
  */
 public final class VersionPoll {
     private final Replication replication;

@@ -138,7 +138,7 @@ public final class MemberNode implements AutoCloseable {
                 identity.clusterId(),
                 NodeThreads.connections(config.readThreads()),
                 failure,
-                identity.networked() && directory.usesFeaturesAfterFirstRelease()));
+                identity.networked() && directory.hasClusterVersion()));
         Replication replication = opened.add(factory.create(config, identity, directory));
         this.logParts = LogParts.over(
                 replication, state.position(), environment.random().getAsLong(), timeoutNanos, nanoClock);
@@ -154,17 +154,18 @@ public final class MemberNode implements AutoCloseable {
                 logParts.failover(), logParts.retries(), logParts.barriers(), state::leases, state::auth, leaseKeeper);
         this.records = new SystemCalls(state::records, logParts.barriers(), proposer);
         boolean alone = identity.initialMembers().size() == 1;
-        StoredVersion storedVersion = new StoredVersion(
-                records, MemberStart.assumedVersion(directory.isFounding() && alone, state.isCorrupt()));
+        StoredVersion storedVersion =
+                new StoredVersion(records, directory.isFounding() && alone ? Release.THIS : Release.FLOOR);
         this.version = storedVersion.view();
         version.require();
         this.versionKeeper = new VersionKeeper(
                 replication,
                 records,
                 storedVersion,
-                // a corrupt member cannot read whether the cluster version is already recorded
-                () -> directory.isFounding() && !state.isCorrupt(),
-                release -> directory.clusterVersionSet(!release.equals(Release.FIRST)),
+                directory::isFounding,
+                state::isCorrupt,
+                state.position().appliedIndex() > 0,
+                directory::clusterVersionSet,
                 environment.random(),
                 nanoClock);
         this.tokens = new AuthTokens(nanoClock);
@@ -201,7 +202,7 @@ public final class MemberNode implements AutoCloseable {
                 operations,
                 this::readFailed);
         this.writes = new WritePath(
-                new AuthenticatedProposer(proposer, state::auth, version),
+                new AuthenticatedProposer(proposer, state::auth),
                 logParts,
                 state,
                 reads,
@@ -217,8 +218,8 @@ public final class MemberNode implements AutoCloseable {
         autoCompaction.retention(config.historyRetention());
         this.sql = SqlParts.of(
                 config, directory, state, logParts, records, version, health, threads, environment, failure);
-        this.backups = BackupParts.of(
-                directory, state, sql.snapshots(), logParts, reads, records, version, health, threads, nanoClock);
+        this.backups =
+                BackupParts.of(directory, state, sql.snapshots(), logParts, reads, records, health, threads, nanoClock);
         opened.add(sql.replicas());
         opened.add(sql.rebuild());
         opened.add(sql.leaderSessions());
@@ -243,7 +244,6 @@ public final class MemberNode implements AutoCloseable {
                 sql.snapshots(),
                 logParts.applied(),
                 replication,
-                version,
                 health.alarms(),
                 health.corruptRows(),
                 replacement,
@@ -292,6 +292,7 @@ public final class MemberNode implements AutoCloseable {
         sql.replicas().begin();
         MemberCandidacy candidacy = new MemberCandidacy(this);
         logParts.replication().publishCandidacy(candidacy::current);
+        logParts.replication().rejectOlderPeersWhile(versionKeeper::isBelowFloor);
         logParts.replication().start(replica);
         directory.keepSpareIdentity();
         integrity.awaitIntact();

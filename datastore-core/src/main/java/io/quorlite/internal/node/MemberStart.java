@@ -3,7 +3,6 @@ package io.quorlite.internal.node;
 import com.google.re2j.Pattern;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.LogPosition;
-import io.quorlite.internal.membership.Feature;
 import io.quorlite.internal.salvage.Salvage;
 import io.quorlite.internal.storage.directory.RaftRepair;
 import io.quorlite.internal.storage.disk.FullDisk;
@@ -14,7 +13,6 @@ import io.quorlite.internal.support.LogQueue;
 import io.quorlite.internal.support.Loggers;
 import io.quorlite.internal.support.RequiredLibrary;
 import io.quorlite.internal.support.Suggestion;
-import io.quorlite.members.Release;
 import io.quorlite.replication.CorruptLogException;
 import java.io.IOException;
 import java.util.Objects;
@@ -108,15 +106,5 @@ record MemberStart(DatastoreConfig config, ReplicationFactory factory, MemberEnv
     private IOException failed(IOException failure) {
         LogQueue.flush();
         return FullDisk.explain(config.directory(), failure) instanceof IOException named ? named : failure;
-    }
-
-    /** Returns the cluster version to assume until this member can read the version from the cluster metadata. */
-    static Release assumedVersion(boolean foundsClusterAlone, boolean corrupt) {
-        if (foundsClusterAlone) {
-            return Release.THIS;
-        }
-        // A member starts with a corrupt database only if its data directory has format 2, which implies a cluster
-        // version of at least 0.2.
-        return corrupt ? Feature.SELF_REPAIR.since() : Release.FIRST;
     }
 }

@@ -13,7 +13,7 @@ import io.quorlite.internal.kv.write.AutoCompaction;
 import io.quorlite.internal.membership.RoleKeeper;
 import io.quorlite.internal.membership.VersionKeeper;
 import io.quorlite.internal.membership.group.GroupParts;
-import io.quorlite.internal.sql.replication.ChecksumVote;
+import io.quorlite.internal.migration.checksum.ChecksumVote;
 import io.quorlite.internal.sql.replication.SqlRebuild;
 import io.quorlite.internal.sql.routing.LeaderSessions;
 import io.quorlite.internal.sql.storage.SqlScrub;

@@ -11,9 +11,9 @@ import io.quorlite.internal.kv.proposal.SystemCalls;
 import io.quorlite.internal.kv.state.StoreSnapshots;
 import io.quorlite.internal.kv.state.StoreState;
 import io.quorlite.internal.membership.Feature;
+import io.quorlite.internal.migration.checksum.ChecksumVote;
 import io.quorlite.internal.sql.function.ApplicationExtensions;
 import io.quorlite.internal.sql.function.ExtensionLibrary;
-import io.quorlite.internal.sql.replication.ChecksumVote;
 import io.quorlite.internal.sql.replication.CommitGroupProposer;
 import io.quorlite.internal.sql.replication.SqlExports;
 import io.quorlite.internal.sql.replication.SqlLogDispatcher;
@@ -89,15 +89,13 @@ public record SqlParts(
                         threads.sql(),
                         failure::stop,
                         health.sqlSpace(),
-                        () -> Feature.PAGE_REPLICATION.isEnabled(version),
-                        () -> Feature.DATABASE_SETTINGS.isEnabled(version),
                         () -> Feature.DATE_CLASS.isEnabled(version),
                         extensions));
         all.quota().set(config.sqlQuotaBytes());
         health.sqlSpace().measureWith(all.quota()::usedBytes);
         SqlExports exports = new SqlExports(health.sqlSpace().ledger(), directory.staging(), environment.nanoClock());
         DatabaseCatalog catalog = new DatabaseCatalog(
-                records, version, new SerialChanges("SQL databases", timeoutNanos, environment.nanoClock()), all);
+                records, new SerialChanges("SQL databases", timeoutNanos, environment.nanoClock()), all);
         WriteDrain drain = new WriteDrain(timeoutNanos, environment.nanoClock());
         DatabaseSessions sessions = new DatabaseSessions(
                 config.name(),
@@ -107,11 +105,7 @@ public record SqlParts(
                 threads.timer(),
                 log.replication()::isLeader,
                 () -> new LeaderSqlTransport(
-                        log.replication(),
-                        log.failover(),
-                        () -> Feature.COMMIT_RECEIPTS.isEnabled(version),
-                        directory.identity().memberId(),
-                        config.requestTimeout()),
+                        log.replication(), log.failover(), directory.identity().memberId(), config.requestTimeout()),
                 log.failover(),
                 drain,
                 timeoutNanos);
@@ -126,7 +120,7 @@ public record SqlParts(
                 new StoreSnapshots(state, all, log.replication()::canFetchDatabase),
                 new SqlRebuild(config.name(), state, log.applied(), log.replication(), all, threads.sql()),
                 all.newScrub(),
-                new ChecksumVote(all, records, version, log.replication(), threads.sql(), environment.nanoClock()),
+                new ChecksumVote(all, records, log.replication(), threads.sql(), environment.nanoClock()),
                 new SqlSpaceKeeper(health.sqlSpace(), all.newFreePageRelease(), catalog, log.replication(), version)
                         ::tick,
                 extensions.descriptions());

@@ -201,7 +201,7 @@ final class RaftMember {
                             () -> lostTailPolicy.mayStand()
                                     ? Collections.max(List.of(atStart, history.last()))
                                     : new LogId(),
-                            log::durableLastIndex);
+                            log::durableLastId);
         }
         Duration barrierTimeout = config.electionTimeout().multipliedBy(2);
         this.barriers = new ReadBarriers(

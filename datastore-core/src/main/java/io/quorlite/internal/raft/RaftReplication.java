@@ -19,6 +19,7 @@ import io.quorlite.internal.raft.state.FatalFailures;
 import io.quorlite.internal.raft.state.ObservedLogStorage;
 import io.quorlite.internal.raft.state.RaftConfig;
 import io.quorlite.internal.raft.transport.AddressBook;
+import io.quorlite.internal.raft.transport.OlderPeers;
 import io.quorlite.internal.raft.transport.PeerTransport;
 import io.quorlite.internal.raft.transport.PeerTransportConfig;
 import io.quorlite.internal.storage.files.DurableFile;
@@ -44,6 +45,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -85,6 +87,7 @@ public final class RaftReplication implements Replication {
     private final RaftConfig config;
     private final PeerTransportConfig transportConfig;
     private final RaftEnvironment environment;
+    private volatile BooleanSupplier rejectsOlderPeers = () -> false;
     private final CommittedLog committed = new CommittedLog();
     private final StatusExchange statuses = new StatusExchange();
     private volatile Supplier<Candidacy> candidacy = () -> Candidacy.NONE;
@@ -148,15 +151,34 @@ public final class RaftReplication implements Replication {
     }
 
     @Override
+    public void rejectOlderPeersWhile(BooleanSupplier condition) {
+        rejectsOlderPeers = condition;
+    }
+
+    @Override
     public synchronized void start(Replica replica) throws IOException {
         if (member != null || closed) {
             throw new IllegalStateException("Raft replication has already been started or closed");
         }
         AppliedHistory.requireNoConflict(config.directory());
         PeerRuns.requireNoDuplicate(config.directory(), config.self().name());
+        if (config.networked() && rejectsOlderPeers.getAsBoolean()) {
+            MemberRegistry registry = openRegistry(new AddressBook());
+            OlderPeers.requireNone(
+                    transportConfig,
+                    registry.remaining().stream()
+                            .filter(id -> id != config.self().id())
+                            .map(id -> registry.member(id, false))
+                            .toList());
+        }
         prepareDirectories();
         member = begin(replica);
         this.replica = replica;
+    }
+
+    private MemberRegistry openRegistry(AddressBook book) throws IOException {
+        return MemberRegistry.open(
+                config.directory().resolve("members"), book, announced(config), config.initialMembers());
     }
 
     private RaftMember begin(Replica replica) throws IOException {
@@ -177,14 +199,14 @@ public final class RaftReplication implements Replication {
             SyncedEnd end = new SyncedEnd(config.directory());
             new RaftFileCheck(config, segments, record, alone).run(replica.appliedIndex(), votes.getTerm(), end.read());
             AddressBook book = new AddressBook();
-            MemberRegistry registry = MemberRegistry.open(
-                    config.directory().resolve("members"), book, announced(config), config.initialMembers());
+            MemberRegistry registry = openRegistry(book);
             RaftMember.Network network = null;
             if (config.networked()) {
                 PeerAddress advertised = config.port() == null
                         ? config.self().peerAddress()
                         : config.port().advertised();
-                PeerRuns runs = new PeerRuns(config.directory(), config.self(), advertised, runId, registry, failures);
+                PeerRuns runs = new PeerRuns(
+                        config.directory(), config.self(), advertised, runId, registry, failures, rejectsOlderPeers);
                 LeaderRuns leaders =
                         new LeaderRuns(runId, new HistoryFile(config.directory(), segments).read(), registry);
                 Incarnations incarnations = Incarnations.open(

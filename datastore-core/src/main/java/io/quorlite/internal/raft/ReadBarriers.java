@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * request   8 bytes  the leader's term, as the follower knows it
  *           8 bytes  optional: the proof
  * response  8 bytes  the read index
- *           1 byte   optional: the leader accepts a proof. Release 0.3 ignores the byte, and rejects a proof.
+ *           1 byte   always 1; a follower of release 0.6 sends no proof without it
  * </pre>
  */
 final class ReadBarriers {
@@ -42,12 +42,6 @@ final class ReadBarriers {
     private final Duration timeout;
     private final RequestCoalescer<Long> leaderRounds;
     private final RequestCoalescer<Long> followerRounds = new RequestCoalescer<>(this::followerRound);
-
-    /**
-     * The last term whose leader has signalled that it accepts a follower's durable term (a proof) in place of a
-     * heartbeat round. A leader cannot change its binary within its term.
-     */
-    private volatile long termAcceptingProof;
 
     /**
      * Creates the read barriers of one member.
@@ -130,9 +124,6 @@ final class ReadBarriers {
     }
 
     private byte[] request(long term) {
-        if (termAcceptingProof != term) {
-            return ByteBuffer.allocate(Long.BYTES).putLong(term).array();
-        }
         // Send the durable term as proof that this member has not voted in a later term. The term in Leadership.View
         // proves nothing, because the apply thread may update it long after this member has voted.
         return ByteBuffer.allocate(2 * Long.BYTES)
@@ -152,10 +143,6 @@ final class ReadBarriers {
         if (!history.admits(term, response.longValue(), term)) { // a read index is an entry of the leader's own term
             return CompletableFuture.failedFuture(
                     new ReplicationException(Kind.STOPPED, "the leader's log contradicts this member's data"));
-        }
-        byte[] value = response.value();
-        if (value.length > Long.BYTES && value[Long.BYTES] == ACCEPTS_PROOF) {
-            termAcceptingProof = term;
         }
         return CompletableFuture.completedFuture(response.longValue());
     }

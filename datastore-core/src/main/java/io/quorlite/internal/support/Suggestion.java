@@ -13,12 +13,6 @@ import java.nio.file.Path;
 public final class Suggestion {
     private static final String MARK_END = "] ";
 
-    /**
-     * The text that precedes a command for other hosts in warnings from release 0.2 nodes, which do not use the
-     * {@code [on HOST]} prefix.
-     */
-    private static final String MARK_OF_0_2 = "on each node: ";
-
     private Suggestion() {}
 
     /**
@@ -41,8 +35,7 @@ public final class Suggestion {
      * that is, it follows a prefix such as {@code [on a member]}.
      */
     public static boolean isForAnotherHost(String text, int index) {
-        return text.startsWith(MARK_END, index - MARK_END.length())
-                || text.regionMatches(true, index - MARK_OF_0_2.length(), MARK_OF_0_2, 0, MARK_OF_0_2.length());
+        return text.startsWith(MARK_END, index - MARK_END.length());
     }
 
     /** Returns the option that selects the node in {@code directory}, with a leading space. */

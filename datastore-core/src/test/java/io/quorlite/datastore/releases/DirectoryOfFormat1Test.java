@@ -17,7 +17,9 @@ import io.quorlite.mvcc.KeyValue;
 import io.quorlite.mvcc.Op;
 import io.quorlite.replication.Member;
 import io.quorlite.system.SystemRecord;
+import io.quorlite.testing.Polling;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -97,13 +99,14 @@ class DirectoryOfFormat1Test {
     }
 
     @Test
-    void staysAtVersion01UntilFinalizedDirectlyToThisRelease() throws Exception {
+    void hasTheFeaturesOfTheFloorBeforeItIsFinalized() throws Exception {
         try (Datastore store = open()) {
-            assertThat(store.version().current()).isEqualTo(Release.FIRST);
-            assertThat(directory.resolve("VERSION")).content().isEqualToIgnoringNewLines("quorlite 1");
-
-            get(store.finalizeUpgrade());
+            assertThat(store.version().current()).isEqualTo(Release.FLOOR);
             get(store.databases().create("app"));
+            Polling.await(
+                    "format 2",
+                    () -> Files.readString(directory.resolve("VERSION")).contains("quorlite 2"));
+            get(store.finalizeUpgrade());
         }
         try (Datastore again = open()) {
             assertThat(again.version().current()).isEqualTo(Release.THIS);

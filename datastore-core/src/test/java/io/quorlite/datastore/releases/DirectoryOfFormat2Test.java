@@ -80,7 +80,7 @@ class DirectoryOfFormat2Test {
         try (Datastore store = open()) {
             assertThat(put(store, "a", "4")).isEqualTo(6);
             DatabasesTest.run(store, "shop", "INSERT INTO item (name) VALUES ('before')");
-            assertThat(store.version().current()).isEqualTo(new Release(0, 2));
+            assertThat(store.version().current()).isEqualTo(Release.FLOOR);
 
             get(store.finalizeUpgrade());
             DatabasesTest.run(store, "shop", "INSERT INTO item (name) VALUES ('after')");

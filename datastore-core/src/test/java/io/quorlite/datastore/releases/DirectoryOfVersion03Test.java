@@ -78,7 +78,7 @@ class DirectoryOfVersion03Test {
         Fixtures.unzip("v3/release.zip", directory);
         try (Datastore store = open()) {
             assertThat(put(store, "a", "4")).isEqualTo(6);
-            assertThat(store.version().current()).isEqualTo(new Release(0, 3));
+            assertThat(store.version().current()).isEqualTo(Release.FLOOR);
 
             get(store.finalizeUpgrade());
             DatabasesTest.run(store, "shop", "INSERT INTO item (name) VALUES ('after')");

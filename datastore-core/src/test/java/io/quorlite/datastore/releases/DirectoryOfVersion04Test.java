@@ -78,7 +78,7 @@ class DirectoryOfVersion04Test {
     void keepsQuotasAndForeignKeySettingBeforeAndAfterFinalizingUpgrade() throws Exception {
         try (Datastore store = open()) {
             assertThat(put(store, "/a/1", "before")).isEqualTo(614);
-            assertThat(store.version().current()).isEqualTo(new Release(0, 4));
+            assertThat(store.version().current()).isEqualTo(Release.FLOOR);
             assertQuotas(store);
             DatabasesTest.run(store, "blank", "CREATE TABLE note AS SELECT 'first' AS body");
 

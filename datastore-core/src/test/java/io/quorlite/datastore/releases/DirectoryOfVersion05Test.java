@@ -5,7 +5,6 @@ import static io.quorlite.datastore.LoopbackCluster.put;
 import static io.quorlite.datastore.TestSqlClient.values;
 import static io.quorlite.testing.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorlite.datastore.DatabasesTest;
 import io.quorlite.datastore.Datastore;
@@ -13,15 +12,12 @@ import io.quorlite.datastore.DatastoreAccess;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.HashResult;
 import io.quorlite.datastore.QuorumLoss;
-import io.quorlite.internal.salvage.Losses;
 import io.quorlite.internal.salvage.Salvage;
 import io.quorlite.internal.sql.pages.DatabaseHeader;
-import io.quorlite.internal.system.ChecksumReports;
 import io.quorlite.members.Release;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.testing.JdkSensitive;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
@@ -69,7 +65,7 @@ class DirectoryOfVersion05Test {
 
         try (Datastore store = open()) {
             assertKeys(store, -36_144_201, STOPPED_REVISION);
-            assertThat(store.version().current()).isEqualTo(new Release(0, 5));
+            assertThat(store.version().current()).isEqualTo(Release.FLOOR);
             DatabasesTest.run(store, "written", "INSERT INTO item VALUES ('early')");
             get(store.finalizeUpgrade());
             DatabasesTest.run(store, "unwritten", "INSERT INTO item VALUES ('late')");
@@ -97,33 +93,6 @@ class DirectoryOfVersion05Test {
             assertThat(Files.size(directory.resolve("db/sql/1.db-wal"))).isLessThan(100_000);
         }
         assertThat(DatabaseHeader.positionOf(directory.resolve("db/sql/1.db"))).isNotNull();
-    }
-
-    @Test
-    void reportedChecksumProtectsRestoredDatabaseUntilUpgradeIsFinalized(@TempDir Path salvaged) throws Exception {
-        Fixtures.unzip("v5/stopped.zip", directory);
-        try (Datastore store = open()) {
-            await(
-                    "the reports",
-                    () -> store.system().list(ChecksumReports.PREFIX).size() == 2);
-        }
-        Path file = directory.resolve("db/sql/1.db");
-        Files.writeString(
-                file,
-                Files.readString(file, StandardCharsets.ISO_8859_1).replaceFirst("bolt", "colt"),
-                StandardCharsets.ISO_8859_1);
-
-        try (Datastore store = open()) {
-            assertThatThrownBy(() -> values(store, "unwritten", ITEMS)).hasMessageContaining("corrupt");
-            assertThat(values(store, "written", ITEMS)).hasSize(2);
-        }
-        assertThat(new Salvage(directory).into(salvaged.resolve("new"), 42).databases())
-                .map(Losses.Database::name)
-                .containsExactly("unwritten");
-        QuorumLoss.forceNewGroup(directory, 42);
-        try (Datastore store = open()) {
-            assertThatThrownBy(() -> values(store, "unwritten", ITEMS)).hasMessageContaining("corrupt");
-        }
     }
 
     @ParameterizedTest(name = "salvage: {0}")

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorlite.backup.Backup;
 import io.quorlite.backup.DamagedBackupException;
+import io.quorlite.internal.migration.backup.EncryptedBackup;
+import io.quorlite.internal.migration.backup.EncryptionHeader;
 import io.quorlite.internal.storage.bundle.Bundle;
 import io.quorlite.internal.storage.bundle.BundleWriter;
 import io.quorlite.internal.storage.bundle.CorruptBundleException;

@@ -27,7 +27,7 @@ import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** Tests version handling on three members, some of which run release 0.1, in one thread with a fake clock. */
+/** Tests version handling on three members, some of which run an older release, in one thread with a fake clock. */
 class VersionKeeperTest {
     private static final Duration PATIENCE = Duration.ofSeconds(5);
 
@@ -41,10 +41,11 @@ class VersionKeeperTest {
     private final Set<Long> founding = new TreeSet<>();
     private long nowMillis;
     private long drawn;
+    private boolean hasData = true;
 
     /** Starts a member that runs this release. */
     private ClusterVersion start(long id) {
-        return start(id, Release.FIRST);
+        return start(id, Release.FLOOR);
     }
 
     private ClusterVersion start(long id, Release without) {
@@ -59,13 +60,15 @@ class VersionKeeperTest {
                         records,
                         stored,
                         () -> founding.contains(id),
-                        release -> founding.remove(id),
+                        () -> false,
+                        hasData,
+                        () -> founding.remove(id),
                         () -> ++drawn,
                         () -> TimeUnit.MILLISECONDS.toNanos(nowMillis)));
         return version;
     }
 
-    /** Starts a member that behaves like release 0.1, which reports no version. */
+    /** Starts a member that reports no version. */
     private MemoryReplication older(long id) {
         MemoryReplication before = running.remove(id);
         if (before != null) {
@@ -97,9 +100,11 @@ class VersionKeeperTest {
     void newClusterGetsCurrentVersionOnceAQuorumReportsIt() {
         founding.addAll(List.of(1L, 2L));
         ClusterVersion version = start(1);
-        CompletableFuture<Boolean> reached = version.reaches(0, 2);
+        CompletableFuture<Boolean> reached = version.reaches(0, Release.THIS.minor());
         pass(Duration.ofSeconds(60));
-        assertThat(version.isAtLeast(0, 2)).as("with one founder of three").isFalse();
+        assertThat(version.isAtLeast(0, Release.THIS.minor()))
+                .as("with one founder of three")
+                .isFalse();
 
         start(2);
         pass(Duration.ofSeconds(2));
@@ -132,19 +137,20 @@ class VersionKeeperTest {
         start(2);
         older(3);
         pass(Duration.ofSeconds(1));
-        MemberRelease answer = new MemberRelease(new Release(0, 2), VersionPoll.currentNumber(records));
+        MemberRelease answer = new MemberRelease(Release.FLOOR, VersionPoll.currentNumber(records));
         records.commit(SystemTxn.put(MemberRelease.recordName(3), answer.encode()))
                 .join();
 
         pass(PATIENCE);
 
-        assertThat(version.current()).isEqualTo(new Release(0, 2));
+        assertThat(version.current()).isEqualTo(Release.FLOOR);
         assertThat(founding).isEmpty();
     }
 
     /** The other members join before the version record exists, and one of them may already be the leader. */
     @Test
     void soleFounderRecordsItsVersionEvenAsFollower() {
+        hasData = false;
         ClusterVersion other = start(1);
         start(2);
         founding.add(3L);
@@ -154,6 +160,20 @@ class VersionKeeperTest {
 
         assertThat(other.current()).isEqualTo(Release.THIS);
         assertThat(founding).isEmpty();
+    }
+
+    @Test
+    void leaderRaisesAnOldVersionToTheFloorWithoutALostMember() {
+        records.commit(SystemTxn.put("version/cluster", Bytes.utf8("0.3"))).join();
+        ClusterVersion version = start(1);
+        start(2);
+        assertThat(version.current()).isEqualTo(Release.FLOOR);
+        assertThat(keeper(2).isBelowFloor()).isTrue();
+
+        pass(Duration.ofSeconds(1));
+
+        assertThat(VersionRecords.read(records)).contains(Release.FLOOR);
+        assertThat(keeper(2).isBelowFloor()).isFalse();
     }
 
     @Test
@@ -171,7 +191,7 @@ class VersionKeeperTest {
         pass(PATIENCE.plusSeconds(1));
 
         assertThatThrownBy(early::join).hasMessageContaining("n3 has not confirmed running version " + Release.THIS);
-        assertThat(version.current()).isEqualTo(Release.FIRST);
+        assertThat(version.current()).isEqualTo(Release.FLOOR);
 
         start(3);
         CompletableFuture<Void> raised = keeper(2).raise(PATIENCE);
@@ -215,9 +235,10 @@ class VersionKeeperTest {
     @Test
     void reachesCompletesAsSoonAsRecordHasVersion() {
         ClusterVersion version = start(1);
-        records.commit(SystemTxn.put("version/cluster", Bytes.utf8("0.2"))).join();
+        records.commit(SystemTxn.put("version/cluster", Bytes.utf8(Release.THIS.toString())))
+                .join();
 
-        assertThat(version.reaches(0, 2)).isCompletedWithValue(true);
+        assertThat(version.reaches(Release.THIS.major(), Release.THIS.minor())).isCompletedWithValue(true);
     }
 
     @Test
@@ -244,7 +265,7 @@ class VersionKeeperTest {
         Release next = new Release(Release.THIS.major(), Release.THIS.minor() + 1);
         records.commit(SystemTxn.put("version/cluster", Bytes.utf8(next.toString())))
                 .join();
-        assertThatThrownBy(() -> new ClusterVersion(records, Release.FIRST).require())
+        assertThatThrownBy(() -> new ClusterVersion(records, Release.FLOOR).require())
                 .isInstanceOf(VersionSkewException.class);
     }
 

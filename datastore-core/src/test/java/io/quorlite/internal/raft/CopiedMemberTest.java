@@ -183,6 +183,40 @@ class CopiedMemberTest {
     }
 
     @Test
+    void directoryAtAFormerAddressIsRejectedDespiteALongUncommittedTail() throws Exception {
+        trio.start(3);
+        Polling.await("member 3 leads", () -> {
+            var unused = trio.raft(trio.leader()).transferLeadership(3);
+            return trio.raft(3).isLeader();
+        });
+        trio.write(3, "committed");
+        trio.cutOff(3);
+        for (int i = 0; i < 100; i++) {
+            var unused = trio.replica(3).propose(trio.raft(3), "uncommitted " + i);
+        }
+        Polling.await("a long tail", () -> trio.raft(3).status().lastIndex() > 50);
+        trio.stop(3);
+        copies.wipe(3);
+        copy(directory, image);
+        PeerAddress address = copies.members().get(2).peerAddress();
+        new StoppedMember(image.resolve("raft3"), trio.members().get(2), trio.members()).move(Map.of(3L, address));
+        trio.stop(1);
+        new StoppedMember(directory.resolve("raft1"), trio.members().get(0), trio.members()).move(Map.of(3L, address));
+        trio.start(1);
+        copies.start(new Member(3, "n3", address, false), trio.members());
+        copies.write(3, "moved");
+        Polling.await("member 2 dials the new address", () -> isConnected(2, 3));
+        copies.stop(3);
+        Polling.await("no connection", () -> !isConnected(1, 3) && !isConnected(2, 3));
+
+        trio.start(3);
+        for (long end = System.nanoTime() + Duration.ofSeconds(3).toNanos(); System.nanoTime() - end < 0; ) {
+            trio.write(1, "unconfirmed");
+            assertThat(isConnected(3, 1) || isConnected(3, 2)).isFalse();
+        }
+    }
+
+    @Test
     void rolledBackVoterDoesNotElectMemberThatLacksAnAcknowledgedWrite() throws Exception {
         trio.start(3);
         trio.write(3, "after the image");

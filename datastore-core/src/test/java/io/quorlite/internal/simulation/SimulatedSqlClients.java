@@ -5,6 +5,7 @@ import io.quorlite.datastore.DatastoreAccess;
 import io.quorlite.internal.sql.storage.SqlDatabase;
 import io.quorlite.internal.sql.write.SteppedWrite;
 import io.quorlite.internal.sql.write.SteppedWrite.End;
+import io.quorlite.members.Release;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -55,7 +56,7 @@ final class SimulatedSqlClients {
         String name = simulation.pick(NAMES);
         Databases databases = member.store().databases();
         SqlDatabase database = DatastoreAccess.database(member.store(), name);
-        if (!member.store().version().isAtLeast(0, 2)) {
+        if (!member.store().version().isAtLeast(0, Release.THIS.minor())) {
             return;
         }
         if (database == null) {

@@ -3,6 +3,7 @@ package io.quorlite.testkit.sql;
 import static io.quorlite.testkit.sql.Statements.rows;
 import static io.quorlite.testkit.sql.Statements.run;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorlite.testing.Full;
 import io.quorlite.testkit.ClusterExtension;
@@ -57,6 +58,38 @@ class ValueLimitsTest {
 
             assertThat(rows(connection, "SELECT count(*) FROM docs WHERE docs MATCH 'a'"))
                     .containsExactly("2");
+        }
+    }
+
+    @Test
+    void rejectsManyCopiesBesideFts4AndKeepsTheTransaction() throws SQLException {
+        try (Connection connection = connect("copies")) {
+            run(connection, "CREATE VIRTUAL TABLE docs USING fts4(body)");
+            connection.setAutoCommit(false);
+            run(connection, "INSERT INTO docs VALUES ('a')");
+
+            assertThatThrownBy(
+                            () -> run(connection, "INSERT INTO docs SELECT concat_ws(','" + ", 'b'".repeat(90) + ")"))
+                    .hasMessageContaining("FTS3 or FTS4")
+                    .isInstanceOfSatisfying(
+                            SQLException.class, e -> assertThat(e.getSQLState()).isEqualTo("54000"));
+
+            connection.commit();
+            assertThat(rows(connection, "SELECT body FROM docs")).containsExactly("a");
+        }
+    }
+
+    @Test
+    void wideCallInAViewLimitsOnlyTheStatementsThatReachIt() throws SQLException {
+        try (Connection connection = connect("views")) {
+            run(connection, "CREATE TABLE t AS SELECT printf('%.*c', 10000000, 'a') AS a");
+            run(connection, "CREATE VIEW wide AS SELECT concat_ws(a" + ", 1".repeat(90) + ") AS b FROM t");
+            run(connection, "CREATE VIEW outer_view AS SELECT * FROM \"Wide\"");
+
+            assertThat(rows(connection, "SELECT length(concat_ws(',', a, 1)) FROM t"))
+                    .containsExactly("10000002");
+            assertThatThrownBy(() -> rows(connection, "SELECT length(b) FROM outer_view"))
+                    .hasMessageContaining("each value and row is limited to");
         }
     }
 

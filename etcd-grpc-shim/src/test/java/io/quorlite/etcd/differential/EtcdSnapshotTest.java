@@ -299,7 +299,7 @@ class EtcdSnapshotTest {
         }
         try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(folder.resolve("running")))) {
             store.checkLinearizable().get(30, TimeUnit.SECONDS);
-            store.restoreCluster(snapshot, new RestoreOptions(true, false, false, bump, false), bytes -> {});
+            store.restoreCluster(snapshot, new RestoreOptions(true, false, bump, false), bytes -> {});
             assertThat(boundaryFacts(store)).as("a running cluster").isEqualTo(expected);
         }
     }

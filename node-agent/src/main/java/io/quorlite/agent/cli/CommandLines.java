@@ -5,7 +5,6 @@ import io.quorlite.agent.cli.common.ErrorReporter;
 import io.quorlite.agent.cli.common.GlobalOptions;
 import io.quorlite.agent.cli.common.HelpOptions;
 import io.quorlite.agent.cli.common.SuggestedCommands;
-import io.quorlite.agent.cli.data.SqlCommand;
 import io.quorlite.agent.cli.help.HelpText;
 import io.quorlite.agent.cli.lifecycle.JoinCommand;
 import java.util.List;
@@ -42,9 +41,6 @@ public final class CommandLines {
             setHelp(commandLine, true);
         }
         commandLine.setCommandName(SuggestedCommands.typedName());
-        if (words.indexOf("sql") == 0) {
-            SqlCommand.allowDatabaseNamedToken(commandLine, words);
-        }
         setUp.accept(commandLine);
         if (!translated.notice().isEmpty()) {
             commandLine.getErr().println(translated.notice());

@@ -260,7 +260,7 @@ public final class ChangeFeed implements AutoCloseable {
 
     /**
      * Waits until the leader's newest record of its apply times (a time mark) has the Raft log ID {@code history}, and
-     * returns that mark. Returns null on timeout; a leader of release 0.3 never writes time marks.
+     * returns that mark. Returns null on timeout.
      */
     private @Nullable TimeMark awaitMarkOf(String history, Duration wait) throws IOException {
         long endNanos = System.nanoTime() + wait.toNanos();

@@ -19,8 +19,7 @@ import org.jspecify.annotations.Nullable;
  * entries  for each: 1, or 2 and the state hash after the entry; index, term, time, length, commands. Then 0.
  * </pre>
  *
- * <p>A record with the index 0 is a <em>note</em>, whose term is its kind. Release 0.3 skips notes as entries that it
- * has already applied.
+ * <p>A record with the index 0 is a <em>note</em>, whose term is its kind.
  *
  * <pre>
  * kind 1   the state hash after the entry that precedes the stream's first entry

@@ -16,8 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The times at which the leader applied the log entries since the previous time mark. The leader writes the mark to the
- * log as a system record, so that every uploader gives an entry the same time, however late the upload is. Release 0.3
- * applies the record without reading it.
+ * log as a system record, so that every uploader gives an entry the same time, however late the upload is.
  *
  * @param history the ID of the log, as in {@link ChangeFormat.Origin}
  * @param process a random ID of the leader's {@link ChangeFeed}

@@ -12,7 +12,6 @@ import io.quorlite.internal.kvstore.file.StoreFile;
 import io.quorlite.internal.membership.RestorePreflight;
 import io.quorlite.internal.memory.HeapLimits;
 import io.quorlite.internal.storage.directory.DataDirectory;
-import io.quorlite.members.ClusterVersion;
 import java.time.InstantSource;
 import java.util.function.LongSupplier;
 
@@ -31,7 +30,6 @@ public record BackupParts(
             LogParts log,
             ReadPath reads,
             SystemCalls records,
-            ClusterVersion version,
             HealthParts health,
             NodeThreads threads,
             LongSupplier nanoClock) {
@@ -53,7 +51,6 @@ public record BackupParts(
                         state,
                         reads,
                         preflight,
-                        version,
                         health::diskSpaceError),
                 new AbandonedRestore(
                         state::staging,

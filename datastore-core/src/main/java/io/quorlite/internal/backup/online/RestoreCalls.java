@@ -20,11 +20,9 @@ import io.quorlite.internal.kv.read.ReadPath;
 import io.quorlite.internal.kv.state.StoreState;
 import io.quorlite.internal.kvstore.file.StoreFile;
 import io.quorlite.internal.kvstore.table.StorePosition;
-import io.quorlite.internal.membership.Feature;
 import io.quorlite.internal.membership.RestorePreflight;
 import io.quorlite.internal.statemachine.Staging;
 import io.quorlite.internal.storage.directory.RestoreRevision;
-import io.quorlite.members.ClusterVersion;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
 import io.quorlite.replication.Member;
@@ -70,7 +68,6 @@ public final class RestoreCalls {
     private final StoreState state;
     private final ReadPath reads;
     private final RestorePreflight preflight;
-    private final ClusterVersion version;
     private final LongFunction<@Nullable DatastoreException> spaceCheck;
     private final ReentrantLock inProgress = new ReentrantLock();
 
@@ -87,7 +84,6 @@ public final class RestoreCalls {
             StoreState state,
             ReadPath reads,
             RestorePreflight preflight,
-            ClusterVersion version,
             LongFunction<@Nullable DatastoreException> spaceCheck) {
         this.staging = staging;
         this.replication = replication;
@@ -96,7 +92,6 @@ public final class RestoreCalls {
         this.state = state;
         this.reads = reads;
         this.preflight = preflight;
-        this.version = version;
         this.spaceCheck = spaceCheck;
     }
 
@@ -128,25 +123,11 @@ public final class RestoreCalls {
         }
     }
 
-    private boolean has(Feature feature) {
-        try {
-            return feature.check(version).join();
-        } catch (CompletionException e) {
-            throw ExceptionMapper.of(e);
-        }
-    }
-
     private long restoreBackup(Path file, RestoreOptions options, LongConsumer sent) throws IOException {
         BackupFiles.Verified verified = BackupFiles.verify(file);
 
         BackupFacts backup = BackupFiles.facts(file);
         require(plan(backup, options.bumpRevision()), options);
-        if (!verified.backup().databases().isEmpty() && !has(Feature.SQL_DATABASES)) {
-            throw new DatastoreException(
-                    Kind.MEMBERSHIP,
-                    "the backup contains SQL databases, which cluster version " + version.current()
-                            + " does not support; finalize the upgrade first. Nothing was changed");
-        }
         long id = ThreadLocalRandom.current().nextLong();
         boolean loading = false;
         try {
@@ -154,7 +135,7 @@ public final class RestoreCalls {
             AccessState own = access();
             boolean hasUsers = !AuthBackup.of(theirs.records()).isEmpty();
             boolean keepUsers = hasUsers && !options.revertUsers() && own.keepsUsers(theirs);
-            boolean pages = !verified.backup().databases().isEmpty() && has(Feature.PAGE_REPLICATION);
+            boolean pages = !verified.backup().databases().isEmpty();
             Staging staged = pages || keepUsers
                     ? sendConverted(id, file, verified, pages, keepUsers, sent)
                     : send(id, file, verified, sent);
@@ -233,25 +214,9 @@ public final class RestoreCalls {
         if (!plan.sameCluster() && !options.otherCluster()) {
             throw new DatastoreException(Kind.MEMBERSHIP, "the backup is from another cluster; nothing was changed");
         }
-        if (!plan.silent().isEmpty() && !has(Feature.ONLINE_RESTORE)) {
-            throw new DatastoreException(
-                    Kind.MEMBERSHIP,
-                    "no response from " + String.join(", ", plan.silent()) + ", which may still run version "
-                            + version.current()
-                            + " and would be stopped by a restore, which that version does not support; upgrade and"
-                            + " start all members first. Nothing was changed");
-        }
         if (!plan.silent().isEmpty() && !options.unreachableMembers()) {
             throw new DatastoreException(
-                    Kind.MEMBERSHIP,
-                    "no response from " + String.join(", ", plan.silent())
-                            + ", which may be down or run a version that does not support restores; nothing was changed");
-        }
-        if (!options.beforeFinalize() && !has(Feature.ONLINE_RESTORE)) {
-            throw new DatastoreException(
-                    Kind.MEMBERSHIP,
-                    "a restore would prevent a downgrade to version " + version.current()
-                            + "; finalize the upgrade first. Nothing was changed");
+                    Kind.MEMBERSHIP, "no response from " + String.join(", ", plan.silent()) + "; nothing was changed");
         }
     }
 

@@ -4,11 +4,9 @@ import io.quorlite.internal.integrity.HashComparison;
 import io.quorlite.internal.integrity.HashTrail;
 import io.quorlite.internal.integrity.HashVerdict;
 import io.quorlite.internal.integrity.Hashes;
-import io.quorlite.internal.membership.Feature;
 import io.quorlite.internal.storage.directory.MemberIdentity;
 import io.quorlite.internal.support.Loggers;
 import io.quorlite.members.Alarms;
-import io.quorlite.members.ClusterVersion;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.Replication;
 import java.util.Set;
@@ -36,7 +34,6 @@ public final class HashCheck {
     private static final Logger log = Loggers.getLogger(HashCheck.class);
 
     private final Replication replication;
-    private final ClusterVersion version;
     private final Alarms alarms;
     private final HashTrail trail;
     private final Runnable outvoted;
@@ -51,9 +48,8 @@ public final class HashCheck {
      * @param outvoted runs when this member is known to have diverged, and not again until its database is replaced;
      *     must not block
      */
-    HashCheck(Replication replication, ClusterVersion version, Alarms alarms, HashTrail trail, Runnable outvoted) {
+    HashCheck(Replication replication, Alarms alarms, HashTrail trail, Runnable outvoted) {
         this.replication = replication;
-        this.version = version;
         this.alarms = alarms;
         this.trail = trail;
         this.outvoted = outvoted;
@@ -61,12 +57,9 @@ public final class HashCheck {
 
     /**
      * Runs one divergence check: a follower sends its hashes to the leader, and the leader compares all hashes. Call it
-     * every {@link #TICK_MILLIS}. Does nothing below cluster version 0.2, because members of release 0.1 lack the RPC.
+     * every {@link #TICK_MILLIS}.
      */
     public void tick() {
-        if (!Feature.HASH_CHECKS.isEnabled(version)) {
-            return;
-        }
         if (replication.status().isLeader()) {
             checkAsLeader();
             return;

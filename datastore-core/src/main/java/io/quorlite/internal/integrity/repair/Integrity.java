@@ -9,12 +9,10 @@ import io.quorlite.internal.kv.read.AppliedIndex;
 import io.quorlite.internal.kv.state.StoreSnapshots;
 import io.quorlite.internal.kv.state.StoreState;
 import io.quorlite.internal.kvstore.table.StorePosition;
-import io.quorlite.internal.membership.Feature;
 import io.quorlite.internal.storage.directory.DivergedMarker;
 import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
 import io.quorlite.internal.support.Loggers;
 import io.quorlite.members.Alarms;
-import io.quorlite.members.ClusterVersion;
 import io.quorlite.replication.Replication;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
@@ -48,7 +46,6 @@ public final class Integrity implements AutoCloseable {
             StoreSnapshots snapshots,
             AppliedIndex applied,
             Replication replication,
-            ClusterVersion version,
             Alarms alarms,
             CorruptRows corruptRows,
             Rebuild.Service service,
@@ -67,11 +64,11 @@ public final class Integrity implements AutoCloseable {
                 snapshots,
                 applied,
                 replication,
-                () -> Feature.SELF_REPAIR.isEnabled(version) && replication.canFetchDatabase(),
+                replication::canFetchDatabase,
                 this::reportHashesToLeader,
                 service,
                 failure::stop);
-        this.check = new HashCheck(replication, version, alarms, trail, this::onDiverged);
+        this.check = new HashCheck(replication, alarms, trail, this::onDiverged);
         this.scrub = new Scrub(state, maintenance, this::checkFailed);
         this.fullCheck = new IntegrityCheck(name, state::checkIntegrity, threads::hashes, nanoClock, this::checkFailed);
         replaced();

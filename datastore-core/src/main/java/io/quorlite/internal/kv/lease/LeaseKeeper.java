@@ -8,7 +8,6 @@ import io.quorlite.internal.lease.Lease;
 import io.quorlite.internal.lease.LeaseDeadlines;
 import io.quorlite.internal.lease.LeaseTable;
 import io.quorlite.internal.statemachine.Outcome;
-import io.quorlite.mvcc.Bytes;
 import io.quorlite.replication.Replication;
 import io.quorlite.replication.ReplicationStatus;
 import java.util.List;
@@ -172,8 +171,7 @@ public final class LeaseKeeper {
     private CompletableFuture<byte[]> handleAsLeader(LeaseRequest request, long leaderTerm) {
         return switch (request.kind()) {
             case RENEW -> renew(request.leaseId(), leaderTerm);
-            case TIME_TO_LIVE -> CompletableFuture.completedFuture(timeToLive(request.leaseId(), false));
-            case TIME_TO_LIVE_WITH_KEYS -> CompletableFuture.completedFuture(timeToLive(request.leaseId(), true));
+            case TIME_TO_LIVE -> CompletableFuture.completedFuture(timeToLive(request.leaseId()));
         };
     }
 
@@ -206,7 +204,7 @@ public final class LeaseKeeper {
         return CompletableFuture.completedFuture(LeaseRequest.encodeTtl(ttlSeconds));
     }
 
-    private byte[] timeToLive(long leaseId, boolean withKeys) {
+    private byte[] timeToLive(long leaseId) {
         Lease lease = table.get().find(leaseId);
         long remaining = deadlines.remainingSeconds(leaseId, nowMillis());
         if (remaining == LeaseDeadlines.NOT_LEADING) {
@@ -215,8 +213,7 @@ public final class LeaseKeeper {
         if (lease == null || remaining == LeaseDeadlines.EXPIRED) {
             return LeaseRequest.encodeStatus(new LeaseStatus(leaseId, 0, -1, List.of()));
         }
-        List<Bytes> keys = withKeys ? table.get().keysOf(leaseId) : List.of();
-        return LeaseRequest.encodeStatus(new LeaseStatus(leaseId, lease.ttlSeconds(), remaining, keys));
+        return LeaseRequest.encodeStatus(new LeaseStatus(leaseId, lease.ttlSeconds(), remaining, List.of()));
     }
 
     /** Completes when the revocation of an expired lease is applied, or when this member loses leadership. */

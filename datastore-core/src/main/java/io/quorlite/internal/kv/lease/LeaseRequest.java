@@ -2,9 +2,7 @@ package io.quorlite.internal.kv.lease;
 
 import io.quorlite.datastore.LeaseStatus;
 import io.quorlite.internal.support.MalformedResponseException;
-import io.quorlite.mvcc.Bytes;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -13,7 +11,7 @@ import java.util.List;
  * <pre>
  * request   version:1 = 1 | kind:1 | lease id:8
  * response  status:1 | renewal:      ttl seconds:8
- *                    | time to live: granted:8 | remaining:8 | count:4 | count x (length:4 | key)
+ *                    | time to live: granted:8 | remaining:8 | zero:4
  * </pre>
  */
 public record LeaseRequest(Kind kind, long leaseId) {
@@ -24,12 +22,7 @@ public record LeaseRequest(Kind kind, long leaseId) {
 
     public enum Kind {
         RENEW,
-        TIME_TO_LIVE,
-        /**
-         * A query for a lease's TTL and its attached keys. Only members of earlier releases send this query. It may
-         * fail if the keys do not fit in the response.
-         */
-        TIME_TO_LIVE_WITH_KEYS
+        TIME_TO_LIVE
     }
 
     public byte[] encode() {
@@ -75,17 +68,11 @@ public record LeaseRequest(Kind kind, long leaseId) {
     }
 
     public static byte[] encodeStatus(LeaseStatus status) {
-        int length = STATUS_HEAD_BYTES;
-        for (Bytes key : status.keys()) {
-            length += 4 + key.length();
-        }
-        ByteBuffer response = ByteBuffer.allocate(length).put(SUCCESS);
-        response.putLong(status.grantedTtlSeconds()).putLong(status.remainingSeconds());
-        response.putInt(status.keys().size());
-        for (Bytes key : status.keys()) {
-            response.putInt(key.length()).put(key.unsafeArray());
-        }
-        return response.array();
+        return ByteBuffer.allocate(STATUS_HEAD_BYTES)
+                .put(SUCCESS)
+                .putLong(status.grantedTtlSeconds())
+                .putLong(status.remainingSeconds())
+                .array();
     }
 
     public static LeaseStatus decodeStatus(long id, byte[] response) {
@@ -93,15 +80,6 @@ public record LeaseRequest(Kind kind, long leaseId) {
         ByteBuffer buffer = ByteBuffer.wrap(response, 1, response.length - 1);
         long granted = buffer.getLong();
         long remaining = buffer.getLong();
-        int count = buffer.getInt();
-        List<Bytes> keys = new ArrayList<>();
-        for (int i = 0; i < count; i++) {
-            int length = buffer.remaining() < Integer.BYTES ? -1 : buffer.getInt();
-            MalformedResponseException.require(length >= 0 && length <= buffer.remaining(), "lease");
-            byte[] key = new byte[length];
-            buffer.get(key);
-            keys.add(Bytes.wrap(key));
-        }
-        return new LeaseStatus(id, granted, remaining, List.copyOf(keys));
+        return new LeaseStatus(id, granted, remaining, List.of());
     }
 }

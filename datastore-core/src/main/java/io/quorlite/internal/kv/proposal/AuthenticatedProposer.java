@@ -4,32 +4,26 @@ import io.quorlite.auth.AuthException;
 import io.quorlite.auth.AuthState;
 import io.quorlite.auth.Caller;
 import io.quorlite.internal.command.Command;
-import io.quorlite.internal.membership.Feature;
 import io.quorlite.internal.statemachine.Outcome;
-import io.quorlite.members.ClusterVersion;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
  * Proposes clients' commands to the Raft log. A command is wrapped with the caller's identity if authentication is
- * enabled, or if the caller is a named user and the cluster version is at least 0.2. Other commands stay unwrapped,
- * because a member of release 0.1 stops when it reads a wrapped one. Thread-safe; does not block.
+ * enabled, or if the caller is a named user . Thread-safe; does not block.
  */
 public final class AuthenticatedProposer {
     private final Proposer proposer;
     private final Supplier<AuthState> auth;
-    private final ClusterVersion version;
 
     /** @param auth supplies the users and roles as applied on this member */
-    public AuthenticatedProposer(Proposer proposer, Supplier<AuthState> auth, ClusterVersion version) {
+    public AuthenticatedProposer(Proposer proposer, Supplier<AuthState> auth) {
         this.proposer = proposer;
         this.auth = auth;
-        this.version = version;
     }
 
     public CompletableFuture<Outcome> propose(Caller caller, Command command) {
-        boolean needsIdentity =
-                auth.get().isEnabled() || (caller instanceof Caller.User && Feature.USERS_AND_ROLES.isEnabled(version));
+        boolean needsIdentity = auth.get().isEnabled() || caller instanceof Caller.User;
         if (needsIdentity && caller instanceof Caller.Nobody) {
             return CompletableFuture.failedFuture(new AuthException(
                     AuthException.Kind.USER_NAME_EMPTY,

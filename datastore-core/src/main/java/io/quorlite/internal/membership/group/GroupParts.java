@@ -64,7 +64,7 @@ public record GroupParts(
                 replication, records, () -> roleKeeper.targets().isPresent());
         Handover handover = new Handover(
                 config.name(), replication, records, () -> roleKeeper.targets().isPresent(), timer, nanoClock);
-        LeaderPreference preference = new LeaderPreference(replication, records, versionKeeper.view());
+        LeaderPreference preference = new LeaderPreference(replication, records);
         GroupMembers membership = new GroupMembers(replication, retries, roleView, former, preference);
         return new GroupParts(
                 retries,

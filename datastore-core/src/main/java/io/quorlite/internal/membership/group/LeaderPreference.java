@@ -3,14 +3,12 @@ package io.quorlite.internal.membership.group;
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.datastore.DatastoreException.Kind;
 import io.quorlite.internal.failure.ExceptionMapper;
-import io.quorlite.internal.membership.Feature;
 import io.quorlite.internal.membership.MemberRecords;
 import io.quorlite.internal.membership.roles.Candidacy;
 import io.quorlite.internal.membership.roles.Candidacy.Rank;
 import io.quorlite.internal.membership.roles.Fitness;
 import io.quorlite.internal.membership.roles.MemberAttributes;
 import io.quorlite.members.ClusterRecords;
-import io.quorlite.members.ClusterVersion;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.Replication;
@@ -35,14 +33,12 @@ public final class LeaderPreference {
     private final Replication replication;
     private final ClusterRecords records;
     private final MemberRecords attributes;
-    private final ClusterVersion version;
     private final long selfId;
 
-    LeaderPreference(Replication replication, ClusterRecords records, ClusterVersion version) {
+    LeaderPreference(Replication replication, ClusterRecords records) {
         this.replication = replication;
         this.records = records;
         this.attributes = new MemberRecords(records);
-        this.version = version;
         this.selfId = replication.status().memberId();
     }
 
@@ -79,8 +75,7 @@ public final class LeaderPreference {
     }
 
     CompletableFuture<Void> setArbiter(long memberId, boolean arbiter) {
-        return (arbiter ? requireVersion("an arbiter") : CompletableFuture.<Void>completedFuture(null))
-                .thenCompose(supported -> change(memberId, known -> known.arbiter(arbiter), ATTEMPTS_MAX));
+        return change(memberId, known -> known.arbiter(arbiter), ATTEMPTS_MAX);
     }
 
     CompletableFuture<Void> setFailureDomain(long memberId, String domain) {
@@ -90,9 +85,8 @@ public final class LeaderPreference {
 
     CompletableFuture<Void> setLeaderDomain(String domain) {
         requireDomain(domain);
-        return requireVersion("a leader domain")
-                .thenCompose(
-                        supported -> records.commit(SystemTxn.put(MemberRecords.LEADER_DOMAIN, Bytes.utf8(domain))))
+        return ExceptionMapper.translated(
+                        records.commit(SystemTxn.put(MemberRecords.LEADER_DOMAIN, Bytes.utf8(domain))))
                 .thenApply(applied -> null);
     }
 
@@ -101,17 +95,6 @@ public final class LeaderPreference {
             throw new IllegalArgumentException("a failure domain must have at most " + DOMAIN_LENGTH_MAX
                     + " characters, and no control characters: " + Bytes.utf8(domain));
         }
-    }
-
-    private CompletableFuture<Void> requireVersion(String feature) {
-        return ExceptionMapper.translated(Feature.LEADER_PLACEMENT
-                .check(version)
-                .thenCompose(reached -> reached
-                        ? CompletableFuture.<Void>completedFuture(null)
-                        : failed(
-                                Kind.MEMBERSHIP,
-                                feature + " needs cluster version 0.4, but the cluster has " + version.current()
-                                        + "; upgrade every node, then run: node-agent upgrade finalize")));
     }
 
     private CompletableFuture<Void> change(long memberId, UnaryOperator<MemberAttributes> change, int attemptsLeft) {

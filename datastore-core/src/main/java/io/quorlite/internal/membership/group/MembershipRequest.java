@@ -25,7 +25,7 @@ public record MembershipRequest(Verb verb, long number, long memberId, String ar
     private static final byte IN_PROGRESS = 2;
     private static final byte OUTCOMES = 3;
 
-    /** The argument that skips the quorum check of {@code REMOVE} and {@code DEMOTE}. Release 0.3 ignores it. */
+    /** The argument that skips the quorum check of {@code REMOVE} and {@code DEMOTE}. */
     public static final String FORCE = "force";
 
     /** The kinds of membership request. Release 0.3 supports only {@code REMOVE}, {@code PROMOTE} and {@code MOVE}. */

@@ -19,8 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param joining whether the member has not yet been assigned its first role
  * @param draining whether an operator wants the member to be neither a voter nor the leader
  * @param stopping whether the member is shutting down gracefully; cleared at its next start
- * @param arbiter whether the member leads only if no other voter can. Set it only with cluster version 0.4, because a
- *     member of release 0.3 drops the attribute when it rewrites the record
+ * @param arbiter whether the member leads only if no other voter can
  */
 public record MemberAttributes(
         String failureDomain,

@@ -14,8 +14,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * The exchange in which a leader queries the other voters. Release 0.4 sends and reads only the first line of the
- * response, and release 0.5 lacks the last field. Thread-safe.
+ * The exchange in which a leader queries the other voters. Thread-safe.
+ *
+ * <p>The fields "prompt" and "fit" repeat later ones, and are never read.
  *
  * <pre>
  * CONDITION  empty -> prompt (1) | last log index (8) | rank (1) | fit (1) | yielded (1)
@@ -25,7 +26,7 @@ import java.util.function.Supplier;
 record VoterConditions(PeerTransport transport, Membership membership) {
     private static final int REPORT_BYTES = 7 + Long.BYTES;
 
-    /** The levels by their codes. A backlogged member sends "slow", because release 0.5 knows only these. */
+    /** The levels by their codes. A backlogged member sends "slow", and sets the last field. */
     private static final List<Responsiveness> LEVELS =
             List.of(Responsiveness.UNKNOWN, Responsiveness.STALLED, Responsiveness.SLOW, Responsiveness.PROMPT);
 
@@ -64,18 +65,12 @@ record VoterConditions(PeerTransport transport, Membership membership) {
     }
 
     static Report decode(long memberId, ByteBuffer in) {
-        Responsiveness responsiveness = in.get() == 1 ? Responsiveness.PROMPT : Responsiveness.SLOW;
-        long lastIndex = in.getLong();
+        long lastIndex = in.position(1).getLong();
         Rank rank = Rank.values()[in.get()];
-        Fitness fitness = in.get() == 1 ? Fitness.FIT : Fitness.RELUCTANT;
-        boolean yielded = in.get() == 1;
-        if (in.hasRemaining()) {
-            responsiveness = LEVELS.get(in.get());
-            fitness = Fitness.values()[in.get()];
-        }
-        if (in.hasRemaining() && in.get() == 1) {
-            responsiveness = Responsiveness.BACKLOGGED;
-        }
+        boolean yielded = in.position(in.position() + 1).get() == 1;
+        Responsiveness level = LEVELS.get(in.get());
+        Fitness fitness = Fitness.values()[in.get()];
+        Responsiveness responsiveness = in.get() == 1 ? Responsiveness.BACKLOGGED : level;
         return new Report(memberId, responsiveness, lastIndex, rank, fitness, yielded);
     }
 }

@@ -223,10 +223,16 @@ public final class Incarnations implements Admission {
         }
     }
 
-    private void received(PeerTransport transport, long memberId, byte[] theirs) {
-        String conflict = conflict(memberId, IncarnationFile.decode(ByteBuffer.wrap(theirs)), false);
+    private void received(PeerTransport transport, long memberId, byte[] list) {
+        Map<Long, Long> theirs = IncarnationFile.decode(ByteBuffer.wrap(list));
+        String conflict = conflict(memberId, theirs, false);
+        if (conflict == null) {
+            conflict = runs.problemOfRelease(memberId, theirs);
+        }
         if (conflict != null) {
             transport.disconnect(memberId, conflict);
+        } else if (runs.isAdmitted(memberId, theirs)) {
+            leaders.received(memberId, theirs);
         }
     }
 

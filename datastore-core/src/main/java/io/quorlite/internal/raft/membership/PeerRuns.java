@@ -1,6 +1,7 @@
 package io.quorlite.internal.raft.membership;
 
 import io.quorlite.internal.raft.state.FatalFailures;
+import io.quorlite.internal.raft.transport.OlderPeers;
 import io.quorlite.internal.raft.transport.PeerKinds;
 import io.quorlite.internal.raft.transport.PeerTransport;
 import io.quorlite.internal.storage.files.DurableFile;
@@ -13,13 +14,15 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.LongSupplier;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -43,8 +46,10 @@ public final class PeerRuns {
     /** The hash of the address that the sender advertises. */
     private static final long ADDRESS = RUN + 3;
 
-    /** The sender's last log index; present only if the sender has its address from the log. */
-    private static final long ADDRESS_LOGGED_UP_TO = RUN + 4;
+    /** The sender's last log entry; present only if the sender has its address from the log. */
+    private static final long LAST_INDEX = RUN + 4;
+
+    private static final long LAST_TERM = RUN + 5;
     /** XORed with a member ID: the run of that member that the sender has found to be a duplicate. */
     private static final long DUPLICATE = 0x514C_4455_5000_0000L;
     /** XORed with a member ID: the run of that member whose address the sender does not know. */
@@ -59,13 +64,14 @@ public final class PeerRuns {
     private final long runId;
     private final MemberRegistry registry;
     private final FatalFailures failures;
+    private final BooleanSupplier rejectsOlderPeers;
     // these maps have member IDs as keys, and are limited to the members in the registry
     private final Map<Long, Run> admitted = new ConcurrentHashMap<>();
     private final Map<Long, Long> duplicates = new ConcurrentHashMap<>();
     private final Map<Long, Long> unconfirmed = new ConcurrentHashMap<>();
     private final Set<Long> rejectedBy = ConcurrentHashMap.newKeySet();
     private volatile Supplier<LogId> committed = LogId::new;
-    private volatile LongSupplier lastIndex = () -> 0;
+    private volatile Supplier<LogId> logged = LogId::new;
     private volatile OptionalLong firstAdmissionNanos = OptionalLong.empty();
 
     /**
@@ -80,7 +86,9 @@ public final class PeerRuns {
             @Nullable PeerAddress advertised,
             long runId,
             MemberRegistry registry,
-            FatalFailures failures) {
+            FatalFailures failures,
+            BooleanSupplier rejectsOlderPeers) {
+        this.rejectsOlderPeers = rejectsOlderPeers;
         this.directory = directory;
         this.self = self;
         this.advertised = advertised;
@@ -109,9 +117,15 @@ public final class PeerRuns {
     }
 
     /** Sets the sources of the log positions that this member tells its peers about. They must not block. */
-    public void publish(Supplier<LogId> lastCommitted, LongSupplier lastLogged) {
+    public void publish(Supplier<LogId> lastCommitted, Supplier<LogId> lastLogged) {
         committed = lastCommitted;
-        lastIndex = lastLogged;
+        logged = lastLogged;
+    }
+
+    /** Returns whether the facts come from the peer's admitted run, and not from an earlier process or a probe. */
+    boolean isAdmitted(long memberId, Map<Long, Long> facts) {
+        Run run = admitted.get(memberId);
+        return run != null && Objects.equals(facts.get(RUN), run.id);
     }
 
     /** Returns the last committed entry that the peer named in its latest handshake, or null if it named none. */
@@ -133,7 +147,8 @@ public final class PeerRuns {
         if (advertised != null) {
             facts.put(ADDRESS, hash(advertised));
             if (registry.isLogged(self.id(), advertised)) {
-                facts.put(ADDRESS_LOGGED_UP_TO, Math.max(last.getIndex(), lastIndex.getAsLong()));
+                LogId newest = Collections.max(List.of(last, logged.get()));
+                facts.putAll(Map.of(LAST_INDEX, newest.getIndex(), LAST_TERM, newest.getTerm()));
             }
         }
         duplicates.forEach((memberId, run) -> facts.put(DUPLICATE ^ memberId, run));
@@ -153,6 +168,10 @@ public final class PeerRuns {
     synchronized @Nullable String admit(PeerTransport transport, long memberId, Map<Long, Long> facts, boolean dialed) {
         Member member = registry.find(memberId);
         Long run = facts.get(RUN);
+        String tooOld = problemOfRelease(memberId, facts);
+        if (tooOld != null) {
+            return tooOld;
+        }
         if (member == null || run == null) {
             admitted.remove(memberId);
             unconfirmed.remove(memberId);
@@ -174,6 +193,13 @@ public final class PeerRuns {
             firstAdmissionNanos = OptionalLong.of(System.nanoTime());
         }
         return null;
+    }
+
+    /** Returns why the release of the peer that has sent these facts must not connect, or null. */
+    @Nullable String problemOfRelease(long memberId, Map<Long, Long> facts) {
+        return !facts.isEmpty() && !facts.containsKey(RUN) && rejectsOlderPeers.getAsBoolean()
+                ? OlderPeers.problem(registry.member(memberId, false).name())
+                : null;
     }
 
     /** Returns why the dialed peer rejects this run, or null. Stops this member if it is a duplicate. */
@@ -223,15 +249,14 @@ public final class PeerRuns {
     }
 
     /**
-     * Returns whether a caller advertises the address that the cluster has for it. A caller with entries that this
-     * member has not applied may know that address better, and this member may need that caller to catch up.
+     * Returns whether a caller advertises the address that the cluster has for it. A caller whose log is more up to
+     * date, in Raft's order, than the entries that this member has applied may know that address better, and this
+     * member may need that caller to catch up.
      */
     private boolean hasConfirmedAddress(Member member, Map<Long, Long> facts) {
         Long address = facts.get(ADDRESS);
-        return address == null
-                || address == hash(member.peerAddress())
-                || facts.getOrDefault(ADDRESS_LOGGED_UP_TO, 0L)
-                        > committed.get().getIndex();
+        LogId newest = new LogId(facts.getOrDefault(LAST_INDEX, 0L), facts.getOrDefault(LAST_TERM, 0L));
+        return address == null || address == hash(member.peerAddress()) || newest.compareTo(committed.get()) > 0;
     }
 
     /** Returns why an address keeps this member and the peer from connecting, or null if it does not. */

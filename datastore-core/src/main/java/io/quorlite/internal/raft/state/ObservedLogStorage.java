@@ -40,6 +40,7 @@ public final class ObservedLogStorage implements LogStorage {
     private final TreeMap<Long, LoggedConfiguration> configurations = new TreeMap<>(); // guarded by itself
     private volatile long durableIndex;
     private volatile long lastIndex;
+    private volatile LogId lastId = new LogId();
     private final long appliedIndex;
     private final long completeIndex;
     // the indexes of the configuration entries found at startup; not changed after init
@@ -92,6 +93,18 @@ public final class ObservedLogStorage implements LogStorage {
         }
     }
 
+    @SuppressWarnings("deprecation") // SOFAJRaft deprecates getTerm
+    private void noteLastEntry() {
+        long index = log.getLastLogIndex();
+        lastId = new LogId(index, log.getTerm(index));
+        lastIndex = index;
+    }
+
+    /** Returns the last entry that is durable in this log; its term is 0 if the log is empty. Does not block. */
+    public LogId durableLastId() {
+        return lastId;
+    }
+
     /** Returns the last index that is durable in this log. */
     public long durableLastIndex() {
         return lastIndex;
@@ -128,7 +141,7 @@ public final class ObservedLogStorage implements LogStorage {
         if (!log.init(recordingConfigurations(options))) {
             return false;
         }
-        lastIndex = log.getLastLogIndex();
+        noteLastEntry();
         skippedTo = Math.min(completeIndex, lastIndex);
         ConfigurationEntry applied = options.getConfigurationManager().get(appliedIndex);
         ConfigurationEntry last = options.getConfigurationManager().getLastConfiguration();
@@ -213,7 +226,7 @@ public final class ObservedLogStorage implements LogStorage {
             }
         }
         int appended = log.appendEntries(entries);
-        lastIndex = log.getLastLogIndex();
+        noteLastEntry();
         LoggedConfiguration newest = configurationAt(lastIndex);
         if (appended > 0
                 && newest != null
@@ -243,7 +256,7 @@ public final class ObservedLogStorage implements LogStorage {
             configurations.tailMap(lastIndexKept, false).clear();
         }
         boolean done = log.truncateSuffix(lastIndexKept);
-        lastIndex = log.getLastLogIndex();
+        noteLastEntry();
         return done;
     }
 
@@ -253,7 +266,7 @@ public final class ObservedLogStorage implements LogStorage {
             return false;
         }
         boolean done = log.reset(nextLogIndex);
-        lastIndex = log.getLastLogIndex();
+        noteLastEntry();
         return done;
     }
 

@@ -106,7 +106,13 @@ final class AcceptingHandshake extends ByteToMessageDecoder {
             status = Hello.EXTENDED;
         }
         ByteBuf reply = ctx.alloc().ioBuffer();
-        new Hello(Hello.VERSION, status, config.clusterId(), config.memberId(), hello.fromMemberId()).write(reply);
+        new Hello(
+                        Hello.VERSION,
+                        status,
+                        config.clusterId(),
+                        config.memberId(),
+                        probe ? Hello.KNOWS_FLOOR : hello.fromMemberId())
+                .write(reply);
         if (problem == null) {
             welcomed = hello.fromMemberId();
             ctx.writeAndFlush(Hello.writeBlock(reply, admission.incarnations()));

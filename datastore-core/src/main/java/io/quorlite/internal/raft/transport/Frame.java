@@ -28,7 +28,6 @@ final class Frame {
 
     /**
      * The flag of a request whose sender learns of a success in another way, and needs a response only after a failure.
-     * A leader of release 0.5 would respond to a successful proposal without the flag.
      */
     static final int SUCCESS_IMPLIED = 16;
 

@@ -16,7 +16,7 @@ record Hello(int version, int status, long clusterId, long fromMemberId, long to
     static final int BYTES = 32;
     static final int MAGIC = 0x514C5250; // "QLRP"
     static final int VERSION = 1;
-    /** The status of a {@link PeerProbe}, and of a member of release 0.3 or older, which is rejected. */
+    /** The status of a probe, and of a member without the extensions of {@link #EXTENDED}, which is rejected. */
     static final int BASIC = 0;
 
     static final int REFUSED = 1;
@@ -31,11 +31,18 @@ record Hello(int version, int status, long clusterId, long fromMemberId, long to
     /** A refusal that asks an initial member without data to join the sender's cluster instead of founding its own. */
     static final int INVITED = 4;
 
+    /** The recipient that a member names in its response to a probe. Members before release 0.7 name 0. */
+    static final long KNOWS_FLOOR = 1;
+
     static final int REASON_BYTES_MAX = 1024;
 
     static String tooOld(long memberId) {
-        return "member " + MemberIds.text(memberId)
-                + " runs release 0.3 or older; upgrade one release at a time, or stop all members first";
+        return OlderPeers.problem("member " + MemberIds.text(memberId));
+    }
+
+    /** Returns a message that every release rejects with its cluster ID. */
+    static Hello probe(long clusterId) {
+        return new Hello(VERSION, BASIC, clusterId, 0, 0);
     }
 
     void write(ByteBuf out) {

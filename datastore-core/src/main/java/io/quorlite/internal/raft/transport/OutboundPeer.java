@@ -193,13 +193,7 @@ final class OutboundPeer implements PeerConnection.Owner {
                 .handler(new ChannelInitializer<SocketChannel>() {
                     @Override
                     protected void initChannel(SocketChannel channel) {
-                        PeerTls tls = config.tls();
-                        PeerPort port = config.port();
-                        if (port != null) {
-                            port.secureDialed(channel.pipeline(), address);
-                        } else if (tls != null) {
-                            channel.pipeline().addLast(tls.dialing(channel.pipeline()));
-                        }
+                        config.secureDialed(channel.pipeline(), address);
                         channel.pipeline()
                                 .addLast(new DialingHandshake(
                                         config,

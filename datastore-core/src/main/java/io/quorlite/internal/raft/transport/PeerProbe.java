@@ -31,7 +31,7 @@ public record PeerProbe(long clusterId, boolean invited) {
                             .getSocketFactory()
                             .createSocket(plain, peer.host(), peer.port(), true)) {
                 ByteBuf request = Unpooled.buffer(Hello.BYTES);
-                new Hello(Hello.VERSION, Hello.BASIC, ownClusterId, 0, 0).write(request);
+                Hello.probe(ownClusterId).write(request);
                 socket.getOutputStream().write(ByteBufUtil.getBytes(request));
                 ByteBuf response =
                         Unpooled.wrappedBuffer(socket.getInputStream().readNBytes(Hello.BYTES));

@@ -1,5 +1,6 @@
 package io.quorlite.internal.raft.transport;
 
+import io.grpc.netty.shaded.io.netty.channel.ChannelPipeline;
 import io.quorlite.replication.PeerAddress;
 import io.quorlite.tls.CertificateCheck;
 import io.quorlite.tls.TlsIdentity;
@@ -64,6 +65,15 @@ public record PeerTransportConfig(
     /** Returns the default settings, which suit members on one LAN. */
     public static PeerTransportConfig of(long clusterId, long memberId, PeerAddress listen) {
         return builder(clusterId, memberId, listen).build();
+    }
+
+    /** Adds TLS, if it is configured, to the empty pipeline of a connection to {@code peer}. */
+    void secureDialed(ChannelPipeline pipeline, PeerAddress peer) {
+        if (port != null) {
+            port.secureDialed(pipeline, peer);
+        } else if (tls != null) {
+            pipeline.addLast(tls.dialing(pipeline));
+        }
     }
 
     public static Builder builder(long clusterId, long memberId, PeerAddress listen) {

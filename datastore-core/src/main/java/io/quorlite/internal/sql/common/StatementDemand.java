@@ -1,5 +1,7 @@
 package io.quorlite.internal.sql.common;
 
+import org.sqlite.SQLiteErrorCode;
+
 /**
  * The number of large values that a statement may hold within one row, where SQLite does not check for an interrupt.
  *
@@ -13,6 +15,7 @@ public record StatementDemand(int values, int copies) {
     static final int BYTES_MAX = 512 << 20;
 
     private static final int VALUE_BYTES_MIN = 256 << 10;
+    private static final int FULL_SIZE_COPIES_MAX = 16;
 
     /** Returns the size limit for one value or row. */
     int valueBytesMax() {
@@ -25,10 +28,19 @@ public record StatementDemand(int values, int copies) {
     }
 
     /**
-     * Returns the demand of a statement during which a virtual table may write. FTS4 stores NULL for an index node
-     * above the size limit and reports no error, so only the copies lower that limit.
+     * Returns the demand of a statement during which an FTS3 or FTS4 table may write. Those modules store NULL for an
+     * index node above the size limit and report no error, so the statement keeps the full limit.
+     *
+     * @throws SqlFailure if the statement would then take too much memory
      */
-    public StatementDemand besideVirtualTable() {
-        return new StatementDemand(Math.min(values, copies + 1), copies);
+    public StatementDemand withFullSizeLimit() throws SqlFailure {
+        if (copies > FULL_SIZE_COPIES_MAX) {
+            throw SqlFailure.ofStatement(
+                    SQLiteErrorCode.SQLITE_TOOBIG.code,
+                    "the statement repeats values " + copies + " times, but the limit is " + FULL_SIZE_COPIES_MAX
+                            + " in a transaction that writes to an FTS3 or FTS4 table; split the statement, join strings"
+                            + " with || instead of concat_ws, or use FTS5");
+        }
+        return new StatementDemand(Math.min(values, 1), copies);
     }
 }

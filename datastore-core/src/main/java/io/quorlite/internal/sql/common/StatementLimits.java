@@ -45,7 +45,7 @@ public final class StatementLimits {
     static final class Run {
         final ProcessUsage.Task task = ProcessUsage.currentTask();
         final MemoryReservation reservation;
-        private boolean cutOff; // guarded by the StatementLimits
+        private @Nullable SqlFailure cutOffBy; // guarded by the StatementLimits
 
         private Run(MemoryReservation reservation) {
             this.reservation = reservation;
@@ -107,9 +107,11 @@ public final class StatementLimits {
     /**
      * Starts enforcing the limits for one client statement. Waits while other statements have reserved the native
      * memory that this one may need.
+     *
+     * @throws SqlFailure if the statement cannot start
      */
-    public void begin(StatementDemand demand) throws SQLException {
-        MemoryReservation reservation = reserve(demand);
+    public void begin(StatementDemand demand) throws SQLException, SqlFailure {
+        MemoryReservation reservation = MemoryReservation.of(demand.unstoppableBytes());
         int valueBytes = demand.valueBytesMax();
         valueBytesMax = valueBytes;
         if (valueBytes < VALUE_BYTES_MAX) {
@@ -128,20 +130,6 @@ public final class StatementLimits {
         }
     }
 
-    private MemoryReservation reserve(StatementDemand demand) throws SQLException {
-        try {
-            MemoryReservation reservation = MemoryReservation.of(demand.unstoppableBytes());
-            if (reservation != null) {
-                return reservation;
-            }
-            abortedBy(MemoryReservation.unavailable());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            abortedBy(SqlFailure.cancelled());
-        }
-        throw new SQLiteException("interrupted", SQLiteErrorCode.SQLITE_INTERRUPT);
-    }
-
     /**
      * Ends the statement.
      *
@@ -157,14 +145,15 @@ public final class StatementLimits {
             ended = run;
             run = null;
         }
-        boolean cutOff = ended != null && ended.cutOff;
+        SqlFailure cutOffBy = ended == null ? null : ended.cutOffBy;
         if (ended != null) {
             ended.reservation.release();
         }
-        if (cutOff || valueBytesMax < VALUE_BYTES_MAX) {
+        if (cutOffBy != null || valueBytesMax < VALUE_BYTES_MAX) {
             connection.setLimit(SQLiteLimits.SQLITE_LIMIT_LENGTH, VALUE_BYTES_MAX);
         }
-        if (cutOff) {
+        if (cutOffBy != null) {
+            abortedBy(cutOffBy); // an earlier call of explain may have taken the reason
             throw new CutOffException();
         }
     }
@@ -264,7 +253,7 @@ public final class StatementLimits {
     synchronized void cutOff(Run target, SqlFailure reason) throws SQLException {
         if (run == target) {
             stop(target, reason);
-            target.cutOff = true;
+            target.cutOffBy = reason;
             RunningConnection.rejectLargeValues(connection);
         }
     }

@@ -97,8 +97,8 @@ final class TimeFunctions {
         if (context.isReplicated()
                 && modifier instanceof String text
                 && (text.equalsIgnoreCase("localtime") || text.equalsIgnoreCase("utc"))) {
-            throw SqlFailure.refused("the '" + text.toLowerCase(Locale.ROOT)
-                    + "' modifier is not supported in a write statement until the upgrade to 0.3 is finalized");
+            throw SqlFailure.refused(
+                    "the '" + text.toLowerCase(Locale.ROOT) + "' modifier is not supported in a replicated statement");
         }
     }
 }

@@ -8,7 +8,6 @@ import io.quorlite.datastore.SystemRecords;
 import io.quorlite.internal.auth.AuthRecords;
 import io.quorlite.internal.concurrent.SerialChanges;
 import io.quorlite.internal.failure.ExceptionMapper;
-import io.quorlite.internal.membership.Feature;
 import io.quorlite.internal.sql.common.WriteRejection;
 import io.quorlite.internal.sql.statement.SqlQuota;
 import io.quorlite.internal.sql.storage.SqlDatabase;
@@ -16,7 +15,6 @@ import io.quorlite.internal.sql.storage.SqlDatabases;
 import io.quorlite.internal.system.DatabaseRecord;
 import io.quorlite.jdbc.session.ChangeNotification;
 import io.quorlite.jdbc.session.internal.ChangePoll;
-import io.quorlite.members.ClusterVersion;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.system.SystemRecord;
 import io.quorlite.system.SystemTxn;
@@ -42,14 +40,12 @@ public final class DatabaseCatalog {
     public static final int COUNT_MAX = 1_000;
 
     private final SystemRecords records;
-    private final ClusterVersion version;
     private final SerialChanges changes;
     private final SqlDatabases open;
 
     /** @param open this member's replicas of the databases */
-    public DatabaseCatalog(SystemRecords records, ClusterVersion version, SerialChanges changes, SqlDatabases open) {
+    public DatabaseCatalog(SystemRecords records, SerialChanges changes, SqlDatabases open) {
         this.records = records;
-        this.version = version;
         this.changes = changes;
         this.open = open;
     }
@@ -130,17 +126,7 @@ public final class DatabaseCatalog {
     }
 
     private CompletableFuture<Void> change(Supplier<CompletableFuture<Boolean>> attempt) {
-        return ExceptionMapper.translated(Feature.SQL_DATABASES
-                .check(version)
-                .thenCompose(
-                        reached -> reached ? changes.submit(attempt) : CompletableFuture.failedFuture(notFinalized())));
-    }
-
-    private static DatastoreException notFinalized() {
-        return new DatastoreException(
-                Kind.MEMBERSHIP,
-                "SQL databases require cluster version 0.2 or later: upgrade every node, then finalize the upgrade, which cannot be"
-                        + " undone. Call Datastore.finalizeUpgrade(), or run: node-agent upgrade finalize");
+        return ExceptionMapper.translated(changes.submit(attempt));
     }
 
     /** Tries once to create the database. Completes with false if that conflicted with another member's change. */

@@ -11,7 +11,6 @@ import io.quorlite.replication.ReplicationStatus;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,18 +28,14 @@ public final class LeaderSqlTransport implements SqlTransport {
     private final long memberId;
     private final int timeoutMillis;
     private final Failover failover;
-    private final BooleanSupplier hasReceipts;
     private volatile Failover.@Nullable TrackedCall call;
 
     /**
-     * @param hasReceipts whether all members support receipts
      * @param memberId this member's id
      * @param timeout the request timeout, which also limits the wait for a new leader
      */
-    public LeaderSqlTransport(
-            Replication replication, Failover failover, BooleanSupplier hasReceipts, long memberId, Duration timeout) {
+    public LeaderSqlTransport(Replication replication, Failover failover, long memberId, Duration timeout) {
         this.failover = failover;
-        this.hasReceipts = hasReceipts;
         this.replication = replication;
         this.memberId = memberId;
         this.timeoutMillis = (int) Math.min(Integer.MAX_VALUE, Math.max(2, timeout.toMillis()));
@@ -54,7 +49,7 @@ public final class LeaderSqlTransport implements SqlTransport {
     @Override
     public CompletableFuture<byte[]> sendCall(long callId, byte[] message) {
         callEnded();
-        long term = hasReceipts.getAsBoolean() ? failover.term() : 0;
+        long term = failover.term();
         if (term != 0) {
             call = failover.track(callId, term);
         }

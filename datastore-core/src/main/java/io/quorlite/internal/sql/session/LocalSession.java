@@ -5,7 +5,6 @@ import io.quorlite.internal.sql.changes.TableChanges;
 import io.quorlite.internal.sql.common.ReadBarrier;
 import io.quorlite.internal.sql.common.SessionMemory;
 import io.quorlite.internal.sql.common.SqlFailure;
-import io.quorlite.internal.sql.statement.DatabaseForeignKeys;
 import io.quorlite.internal.sql.statement.SqlResult;
 import io.quorlite.internal.sql.statement.SqlRows;
 import io.quorlite.jdbc.session.Condition;
@@ -29,7 +28,6 @@ import java.util.Set;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -56,7 +54,6 @@ public final class LocalSession implements Session {
     private final TransactionRunner session;
     private final ReadBarrier barrier;
     private final StatementTimeout timeout;
-    private final BooleanSupplier hasDatabaseSettings;
     private final OpenSessions all;
     private final OpenCursors cursors;
     private final SessionChanges changes;
@@ -77,9 +74,7 @@ public final class LocalSession implements Session {
             ReadBarrier barrier,
             ScheduledExecutorService timer,
             OpenSessions openSessions,
-            BooleanSupplier hasDatabaseSettings,
             TableChanges changes) {
-        this.hasDatabaseSettings = hasDatabaseSettings;
         this.barrier = barrier;
         this.all = openSessions;
         this.session = sessions.apply(new LevelBarrier());
@@ -109,17 +104,15 @@ public final class LocalSession implements Session {
      * @param barrier blocks a linearizable read until this member has applied the leader's commit index
      * @param timer schedules statement timeouts and idle checks
      * @param openSessions the registry that holds the session until it is closed
-     * @param hasDatabaseSettings whether all members follow the {@link DatabaseForeignKeys} setting
      */
     public static LocalSession open(
             Function<ReadBarrier, TransactionRunner> sessions,
             ReadBarrier barrier,
             ScheduledExecutorService timer,
             OpenSessions openSessions,
-            BooleanSupplier hasDatabaseSettings,
             TableChanges changes)
             throws SessionException {
-        LocalSession opened = new LocalSession(sessions, barrier, timer, openSessions, hasDatabaseSettings, changes);
+        LocalSession opened = new LocalSession(sessions, barrier, timer, openSessions, changes);
         try {
             openSessions.add(opened, timer);
         } catch (SqlFailure closed) {
@@ -358,9 +351,6 @@ public final class LocalSession implements Session {
 
     private Result executeOne(SqlText text, @Nullable Object[] values, int pageRows)
             throws SqlFailure, SessionException {
-        if (!hasDatabaseSettings.getAsBoolean() && DatabaseForeignKeys.isAssignment(text.sql())) {
-            throw DatabaseForeignKeys.notFinalized();
-        }
         List<SqlValue> parameters = new ArrayList<>(values.length);
         for (Object value : values) {
             parameters.add(SqlValue.of(value));

@@ -53,28 +53,11 @@ public final class DatabaseForeignKeys {
         return StatementTraits.of(Role.WRITE, on ? TURN_ON : TURN_OFF, Set.of(Effect.CHANGES_SCHEMA));
     }
 
-    /** Returns whether a client's statement assigns the database-wide foreign key setting. */
-    public static boolean isAssignment(String sql) {
-        Pragma pragma = Pragma.of(sql);
-        return pragma != null && pragma.name().equals(PRAGMA) && pragma.argument() != null;
-    }
-
     public static boolean turnsOff(StatementTraits traits) {
         return traits.sql().equals(TURN_OFF);
     }
 
     public static boolean turnsOn(StatementTraits traits) {
         return traits.sql().equals(TURN_ON);
-    }
-
-    /**
-     * Returns the error for an attempt to change the database-wide foreign key setting before the upgrade to 0.4 is
-     * finalized. A leader that still runs release 0.3 would ignore the setting.
-     */
-    public static SqlFailure notFinalized() {
-        return SqlFailure.refused(
-                "PRAGMA " + PRAGMA + " cannot be set until the upgrade to 0.4 is finalized"
-                        + " ('node-agent upgrade finalize' or Datastore.finalizeUpgrade()). Until then, run"
-                        + " PRAGMA foreign_keys=OFF on the migration's own connection, or run the migration with 'node-agent sql'");
     }
 }

@@ -255,7 +255,7 @@ public final class ImportCheck {
      * Rejects a stored value above the size limit. Evaluates nothing in the schema, so any connection gives the same
      * result.
      */
-    public static void requireReadableValues(Connection connection) throws SQLException, SqlFailure {
+    private static void requireReadableValues(Connection connection) throws SQLException, SqlFailure {
         for (String table : texts(connection, TABLES_BY_ROOT + "> 0")) {
             List<String> columns =
                     texts(connection, "SELECT name FROM pragma_table_info(" + quoted(table, "'") + ", 'main')");
@@ -362,7 +362,7 @@ public final class ImportCheck {
     }
 
     /** Rejects the file if SQLite's error {@code message} says that the node lacks an extension. */
-    public static void rejectIfExtensionIsMissing(String message) throws SqlFailure {
+    static void rejectIfExtensionIsMissing(String message) throws SqlFailure {
         if (MISSING_EXTENSION.matcher(message).find()) {
             throw rejected(message);
         }

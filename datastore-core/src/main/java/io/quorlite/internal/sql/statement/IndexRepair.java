@@ -166,7 +166,7 @@ final class IndexRepair {
         }
     }
 
-    private void reindex(Statement statement, String index) throws SQLException {
+    private void reindex(Statement statement, String index) throws SQLException, SqlFailure {
         limits.begin(StatementDemand.NONE);
         collations.beforeStep();
         try {

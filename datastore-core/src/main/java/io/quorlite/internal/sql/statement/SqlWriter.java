@@ -40,10 +40,6 @@ public final class SqlWriter implements AutoCloseable {
 
     private static final String SAVEPOINT = ReservedNames.PREFIX;
 
-    private static final String TABLES = "SELECT '\"' || replace(name, '\"', '\"\"') || '\"' FROM sqlite_schema"
-            + " WHERE type = 'table' AND name NOT LIKE 'sqlite\\_%' ESCAPE '\\' AND name <> '" + ReservedNames.PREFIX
-            + "' ORDER BY name";
-
     private static final String DEFERRED_KEYS =
             "SELECT EXISTS(SELECT 1 FROM sqlite_schema WHERE sql LIKE '%DEFERRED%')";
 
@@ -75,6 +71,7 @@ public final class SqlWriter implements AutoCloseable {
     private final DatabaseDates dates;
 
     private @Nullable Boolean deferredKeys; // null if the schema may have changed
+    private @Nullable Boolean fts4Tables; // null if the schema may have changed
     private @Nullable Boolean databaseForeignKeysOff; // null if the schema may have changed
     private boolean schemaChanges; // the open transaction may have changed the schema
     private boolean schemaWasWritable; // writable_schema has been on during the open transaction
@@ -289,6 +286,7 @@ public final class SqlWriter implements AutoCloseable {
     public void schemaChanged() {
         schemaChanges = true;
         deferredKeys = null;
+        fts4Tables = null;
         databaseForeignKeysOff = null;
         dates.schemaChanged();
         classifier.schemaChanged();
@@ -540,23 +538,20 @@ public final class SqlWriter implements AutoCloseable {
         deadline.interrupt();
     }
 
-    /** Returns the quoted names of the user's tables, sorted by name. */
-    public List<String> tables() throws SqlFailure {
-        RowSink.Buffer names = new RowSink.Buffer();
-        try {
-            run(TABLES, List.of(), names);
-        } catch (SQLException e) {
-            throw SqliteError.of(e).failure();
-        }
-        SqlRows rows = names.rows();
-        return rows == null
-                ? List.of()
-                : rows.rows().stream().map(row -> String.valueOf(row[0])).toList();
-    }
-
     /** Returns whether the database has no tables, views or other objects of a client. */
     public boolean isEmpty() throws SQLException {
         return SqliteDatabase.queryLong(connection, "SELECT count(*) FROM " + ReservedNames.SCHEMA + NOT_SQLITES) == 0;
+    }
+
+    /** Returns whether the schema may have an FTS3 or FTS4 table. */
+    public boolean hasFts4Tables() throws SQLException {
+        Boolean known = fts4Tables;
+        if (known == null) {
+            known = SchemaObject.readMentioning(connection, "fts[34]").stream()
+                    .anyMatch(object -> object.is("virtual"));
+            fts4Tables = known;
+        }
+        return known;
     }
 
     /** Returns whether the schema may have deferred constraints. */

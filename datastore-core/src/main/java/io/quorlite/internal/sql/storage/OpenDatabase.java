@@ -52,12 +52,7 @@ public record OpenDatabase(
             Consumer<Throwable> failures)
             throws IOException {
         ReplicaSettings settings = new ReplicaSettings(
-                environment.replicatesPages(),
-                environment.extensions(),
-                environment.statementNanosMax(),
-                quota,
-                environment.applySpace(),
-                permit);
+                environment.extensions(), environment.statementNanosMax(), quota, environment.applySpace(), permit);
         WritableReplica replica;
         try {
             replica = WritableReplica.open(file, id, settings, checksums, environment.threads(), failures);

@@ -24,11 +24,9 @@ public final class RestoredReplica {
         this.environment = environment;
     }
 
-    /**
-     * Returns whether the replica awaits its conversion. In a cluster of version 0.2, no replica does. Does not block.
-     */
+    /** Returns whether the replica awaits its conversion. Does not block. */
     public boolean lacksChecksum() {
-        return lacksChecksum && environment.replicatesPages().getAsBoolean();
+        return lacksChecksum;
     }
 
     void setLacksChecksum(boolean lacks) {

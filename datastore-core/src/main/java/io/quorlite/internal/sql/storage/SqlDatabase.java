@@ -69,8 +69,6 @@ public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
      * @param threads runs slow tasks, at most two at a time for each database
      * @param fatal called with a disk error, after which the member must stop
      * @param applySpace the disk space available for applying log entries
-     * @param replicatesPages whether all members support page replication
-     * @param hasDatabaseSettings whether all members follow a database's foreign key setting
      * @param recordsDates whether all members enforce a database's record of the form of its dates
      * @param extensions the functions and collations of the embedding application
      */
@@ -84,8 +82,6 @@ public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
             Executor threads,
             Consumer<Throwable> fatal,
             ApplySpace applySpace,
-            BooleanSupplier replicatesPages,
-            BooleanSupplier hasDatabaseSettings,
             BooleanSupplier recordsDates,
             SqlExtensions extensions) {
         /** Returns an environment without clients, in which log entries are applied on the calling thread. */
@@ -114,8 +110,6 @@ public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
                     threads,
                     fatal,
                     ApplySpace.UNLIMITED,
-                    () -> true,
-                    () -> true,
                     () -> true,
                     SqlExtensions.NONE);
         }
@@ -270,7 +264,6 @@ public final class SqlDatabase implements AutoCloseable, SqlQuota.Usage {
                     barrier,
                     timer,
                     sessions,
-                    environment.hasDatabaseSettings(),
                     changes);
         } finally {
             release();

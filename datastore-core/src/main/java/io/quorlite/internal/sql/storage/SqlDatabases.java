@@ -3,7 +3,6 @@ package io.quorlite.internal.sql.storage;
 import io.quorlite.internal.command.SqlEntry;
 import io.quorlite.internal.sql.common.CommitGroupPosition;
 import io.quorlite.internal.sql.common.WriteRejection;
-import io.quorlite.internal.sql.legacy.StatementRecorder;
 import io.quorlite.internal.sql.statement.SqlQuota;
 import io.quorlite.internal.sql.storage.SqlDatabase.Environment;
 import io.quorlite.internal.sql.write.OpenCommitGroup;
@@ -30,11 +29,8 @@ import org.slf4j.Logger;
  * {@link #persist} and {@link #stop}.
  */
 public final class SqlDatabases implements AutoCloseable {
-    /**
-     * The maximum size of a commit group that is replicated by statements, in bytes. It is the size at which a group
-     * stops admitting transactions, plus the maximum size of the last transaction admitted.
-     */
-    public static final int COMMIT_GROUP_BYTES_MAX = (int) (OpenCommitGroup.BYTES_MAX + StatementRecorder.BYTES_MAX);
+    /** The size of the largest SQL entry that a log may contain: a group of statements from an earlier release. */
+    public static final int COMMIT_GROUP_BYTES_MAX = (int) (OpenCommitGroup.BYTES_MAX + (8 << 20));
 
     private static final Logger log = Loggers.getLogger(SqlDatabases.class);
 

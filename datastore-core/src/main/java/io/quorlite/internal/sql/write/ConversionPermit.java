@@ -15,7 +15,7 @@ public record ConversionPermit(Kind kind, long checksum, String obstacle) {
 
     /** The state of the vote, as it applies to this member. */
     public enum Kind {
-        /** The vote has just begun, or waits for members to be upgraded. */
+        /** The vote has just begun. */
         UNCHECKED,
         /** The replicas differ without a majority, or too few members have reported. */
         DENIED,

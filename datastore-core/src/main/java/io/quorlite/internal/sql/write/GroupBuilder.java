@@ -1,9 +1,9 @@
 package io.quorlite.internal.sql.write;
 
 import io.quorlite.internal.command.SqlEntry;
+import io.quorlite.internal.migration.sql.LegacyFormat;
 import io.quorlite.internal.sql.common.CommitGroupPosition;
 import io.quorlite.internal.sql.common.SqliteError;
-import io.quorlite.internal.sql.legacy.LegacyFormat;
 import io.quorlite.internal.sql.pages.DatabaseHeader;
 import io.quorlite.internal.sql.pages.FileImage;
 import io.quorlite.internal.sql.pages.PageCapture;
@@ -68,13 +68,6 @@ final class GroupBuilder {
         return openGroup;
     }
 
-    /** Returns the format of the next commit group. */
-    GroupFormat format() {
-        return committed.hasPageFormat()
-                ? GroupFormat.CHANGED_PAGES
-                : settings.replicatesPages().getAsBoolean() ? GroupFormat.ALL_PAGES : GroupFormat.STATEMENTS;
-    }
-
     /**
      * Begins a commit group.
      *
@@ -85,20 +78,15 @@ final class GroupBuilder {
         if (openGroup != null) {
             throw new IllegalStateException("a commit group is already open");
         }
-        GroupFormat format = format();
         try {
-            if (format == GroupFormat.STATEMENTS) {
-                pages.exposeSqliteCommits();
-            } else {
-                pages.hideSqliteCommits();
-            }
+            pages.hideSqliteCommits();
         } catch (IOException e) {
             throw new UncheckedIOException("cannot prepare the WAL of " + file, e);
         }
         SqlWriter writer = connections.activate(session);
         try {
-            OpenCommitGroup begun =
-                    new OpenCommitGroup(writer, id, committed.position(), format, timeMillis, foreignKeysOff);
+            OpenCommitGroup begun = new OpenCommitGroup(
+                    writer, id, committed.position(), committed.hasPageFormat(), timeMillis, foreignKeysOff);
             openGroup = begun;
             return begun;
         } catch (SQLException e) {

@@ -1,14 +1,11 @@
 package io.quorlite.internal.sql.write;
 
-import io.quorlite.internal.command.SqlStatement;
 import io.quorlite.internal.command.SqlStatement.SessionState;
 import io.quorlite.internal.command.SqlValue;
-import io.quorlite.internal.sql.common.SeededRandom;
 import io.quorlite.internal.sql.common.SessionMemory;
 import io.quorlite.internal.sql.common.SqlFailure;
 import io.quorlite.internal.sql.common.SqliteError;
 import io.quorlite.internal.sql.common.StatementLimits;
-import io.quorlite.internal.sql.legacy.StatementRecorder;
 import io.quorlite.internal.sql.pages.FileImage;
 import io.quorlite.internal.sql.statement.DatabaseDates;
 import io.quorlite.internal.sql.statement.Fts5Guard;
@@ -73,7 +70,6 @@ public final class LeaderTransaction implements StatementExecutor {
 
     private DateRecording dates;
     private Mode mode = Mode.FIRST_RUN;
-    private @Nullable StatementRecorder recorder;
     private @Nullable DropGuard dropGuard;
     private @Nullable StatisticsChange statistics; // null until a statement may change the query planner's statistics
     private SessionState sessionState;
@@ -97,8 +93,7 @@ public final class LeaderTransaction implements StatementExecutor {
     }
 
     private DateRecording newDateRecording() {
-        boolean finalized = transcript.recordsDates() && group.format() != GroupFormat.STATEMENTS;
-        return new DateRecording(writer, finalized, group.isForeignKeysOff());
+        return new DateRecording(writer, transcript.recordsDates(), group.isForeignKeysOff());
     }
 
     /** Opens the transaction's savepoint. */
@@ -106,7 +101,6 @@ public final class LeaderTransaction implements StatementExecutor {
         writer.savepoint();
         writer.context()
                 .setDataVersion(transcript.ownCommits().dataVersion(group.base().sequence()));
-        recorder = group.newRecorder(transcript.seed());
         dropGuard = transcript.guardsDrops() && group.enforcesForeignKeys() ? new DropGuard(writer) : null;
         foreignKeys.reset();
         dates = newDateRecording();
@@ -183,11 +177,6 @@ public final class LeaderTransaction implements StatementExecutor {
         return wroteVirtualTable;
     }
 
-    /** Returns the recorded statements of a transaction that is replicated by statements. */
-    StatementRecorder recorded() {
-        return Objects.requireNonNull(recorder);
-    }
-
     /** Returns the approximate size of the transaction's statements and parameters. */
     long bytes() {
         return transcript.bytes();
@@ -209,9 +198,12 @@ public final class LeaderTransaction implements StatementExecutor {
         if (rolledBack) {
             throw SqlFailure.ended(); // no savepoint is left, so a new statement could not be rolled back
         }
-        List<String> substitutes = substitutes(traits);
-        if (substitutes != null) {
-            return executeAll(substitutes, nowMillis, ordinal);
+        if (traits.role() == Role.NOTHING || dates.skips(traits)) {
+            return new SqlResult(null, 0, sessionState.lastRowid());
+        }
+        if (traits.role() == Role.VACUUM) {
+            execute(writer.traits(StatementTraits.INCREMENTAL_VACUUM), List.of(), nowMillis, ordinal);
+            return new SqlResult(null, 0, sessionState.lastRowid());
         }
         List<SqlValue> bound = writer.bindable(traits, parameters);
         boolean isQuery = traits.role() == Role.QUERY;
@@ -232,10 +224,7 @@ public final class LeaderTransaction implements StatementExecutor {
     }
 
     private void beforeChange(StatementTraits traits) throws SQLException, SqlFailure {
-        if (recorder != null && traits.writesAsQuery()) {
-            throw StatementRecorder.unsupported("a SELECT that writes");
-        }
-        if (recorder == null && statistics == null && traits.changesStatistics()) {
+        if (statistics == null && traits.changesStatistics()) {
             statistics = new StatisticsChange(writer);
         }
         foreignKeys.beforeChange(traits);
@@ -250,22 +239,6 @@ public final class LeaderTransaction implements StatementExecutor {
         if (assigned != null) {
             change(assigned.dropOther(), List.of(), group.timeMillis());
         }
-    }
-
-    private @Nullable List<String> substitutes(StatementTraits traits) throws SqlFailure {
-        return switch (dates.skips(traits) ? Role.NOTHING : traits.role()) {
-            case NOTHING -> List.of();
-            case VACUUM -> List.of(StatementTraits.INCREMENTAL_VACUUM);
-            case WRITE -> recorder == null ? null : StatementRecorder.substitutes(traits, writer);
-            default -> null;
-        };
-    }
-
-    private SqlResult executeAll(List<String> statements, long nowMillis, int ordinal) throws SqlFailure {
-        for (String sql : statements) {
-            execute(writer.traits(sql), List.of(), nowMillis, ordinal);
-        }
-        return new SqlResult(null, 0, sessionState.lastRowid());
     }
 
     /**
@@ -388,12 +361,12 @@ public final class LeaderTransaction implements StatementExecutor {
         return new SqlResult(resultRows.rows(), 0, sessionState.lastRowid());
     }
 
-    private void beginStatement(StatementTraits traits) throws SQLException {
+    private void beginStatement(StatementTraits traits) throws SQLException, SqlFailure {
         if (mode == Mode.RESTORATION) {
             writer.deadline().beginReplay();
         } else {
-            boolean virtual = wroteVirtualTable || traits.writesVirtualTable();
-            writer.limits().begin(virtual ? traits.demand().besideVirtualTable() : traits.demand());
+            boolean fullText = (wroteVirtualTable || traits.writesVirtualTable()) && writer.hasFts4Tables();
+            writer.limits().begin(fullText ? traits.demand().withFullSizeLimit() : traits.demand());
             writer.setInterruptible(true);
         }
     }
@@ -414,15 +387,6 @@ public final class LeaderTransaction implements StatementExecutor {
             group.makeExclusive(); // a violated deferred constraint would fail the whole group
         }
         Fts5Tables fts5Before = restrictFts5(traits);
-        StatementRecorder statements = recorder;
-        SqlStatement replicated = statements == null
-                ? null
-                : statements.prepare(
-                        traits,
-                        parameters,
-                        nowMillis,
-                        traits.readsSessionState() ? sessionState.withTotalChanges(0) : null,
-                        writer.extensions());
         if (traits.editsSchema() && versionBeforeEdit == null) {
             versionBeforeEdit = writer.schemaVersion();
         }
@@ -430,8 +394,7 @@ public final class LeaderTransaction implements StatementExecutor {
         Set<String> largePages =
                 traits.configuresFullText() ? Fts5Guard.tablesWithLargePages(writer.connection()) : null;
         RowSink.Buffer resultRows = new RowSink.Buffer(writer.limits().account());
-        StatementOutcome outcome =
-                run(traits, parameters, nowMillis, statements == null ? resultRows : statements.hashing(resultRows));
+        StatementOutcome outcome = run(traits, parameters, nowMillis, resultRows);
         SqliteError error = outcome.error();
         SqlFailure limit = error == null ? null : writer.limits().explain(error);
         if (limit != null || resultRows.isTooLarge()) {
@@ -452,13 +415,6 @@ public final class LeaderTransaction implements StatementExecutor {
             }
         } catch (SqlFailure unsafe) {
             throw undoStatement(unsafe);
-        }
-        if (statements != null && replicated != null) {
-            if (after.lastRowid() == Long.MAX_VALUE
-                    && sessionState.lastRowid() != Long.MAX_VALUE) { // SQLite would choose later rowids at random
-                throw undoStatement(StatementRecorder.unsupported("inserting the maximum rowid (9223372036854775807)"));
-            }
-            statements.add(replicated, outcome);
         }
         sessionState = after;
         noteEffects(traits, error == null);
@@ -490,17 +446,11 @@ public final class LeaderTransaction implements StatementExecutor {
     }
 
     private StatementOutcome run(StatementTraits traits, List<SqlValue> parameters, long nowMillis, RowSink sink)
-            throws SQLException {
+            throws SQLException, SqlFailure {
         writer.restoreSessionState(traits.readsSessionState() || traits.rowid() == Rowid.DEPENDS ? sessionState : null);
+        beginStatement(traits); // a statement that does not start takes no random numbers
         writer.context()
-                .setForWrite(
-                        nowMillis,
-                        recorder == null
-                                ? transcript.random().ofWrite(writes++)
-                                : SeededRandom.ofStatement(transcript.seed(), writes++),
-                        traits.clockFreeFunctions(),
-                        recorder != null);
-        beginStatement(traits);
+                .setForWrite(nowMillis, transcript.random().ofWrite(writes++), traits.clockFreeFunctions(), false);
         try {
             return writer.write(traits.sql(), parameters, sink, traits.countsChanges());
         } finally {
@@ -526,7 +476,7 @@ public final class LeaderTransaction implements StatementExecutor {
         if (traits.role() == Role.SETTING && succeeded) {
             writer.settingChanged(traits.sql());
         }
-        if (traits.createsVirtualTable() && succeeded && recorder == null) {
+        if (traits.createsVirtualTable() && succeeded) {
             // SQLite reports a ROLLBACK TO to a new virtual table only after the table has seen a savepoint. A
             // full-text
             // table would otherwise keep its buffered rows, and fail every later statement of the commit group.

@@ -7,7 +7,6 @@ import io.quorlite.internal.sql.common.SpaceLedger;
 import io.quorlite.internal.sql.common.SpaceLedger.Use;
 import io.quorlite.internal.sql.common.SqlFailure;
 import io.quorlite.internal.sql.common.WriteRejection;
-import io.quorlite.internal.sql.legacy.StatementRecorder;
 import io.quorlite.internal.sql.statement.FileLimit;
 import io.quorlite.internal.sql.statement.ImportCheck;
 import io.quorlite.internal.sql.statement.SqlResult;
@@ -318,7 +317,7 @@ public final class LeaderTransactions {
     private boolean mayRebuildFile(ScheduledTransaction scheduled) throws SqlFailure {
         if (!scheduled.isInLastCall()
                 || scheduled.transcript.bytes() > 0
-                || scheduler.openGroup().format() != GroupFormat.CHANGED_PAGES
+                || !scheduler.openGroup().hasPageFormat()
                 || writeRejection.get() != null) {
             return false;
         }
@@ -376,8 +375,8 @@ public final class LeaderTransactions {
      */
     private void dedicateConnection(ScheduledTransaction scheduled) throws SqlFailure, SQLException {
         OpenCommitGroup group = scheduler.openGroup();
-        if (scheduled.settings.connection().isOpen() || group.format() == GroupFormat.STATEMENTS) {
-            return; // statement replication rejects such a statement when it runs
+        if (scheduled.settings.connection().isOpen()) {
+            return;
         }
         group.makeExclusive();
         replica.connections().dedicate(scheduled.settings.connection());
@@ -431,9 +430,6 @@ public final class LeaderTransactions {
                 transaction -> {
                     scheduler.openGroup().makeExclusive();
                     requireWriteAllowed(true, true);
-                    if (scheduler.openGroup().format() == GroupFormat.STATEMENTS) {
-                        throw StatementRecorder.unsupported("importing pages");
-                    }
                     scheduled.mayGrow = true;
                     transaction.replaceDatabase(replica.openImport(file, overwrite));
                     end(scheduled, transaction, true, NO_ROWS);

@@ -1,11 +1,9 @@
 package io.quorlite.internal.sql.write;
 
-import io.quorlite.internal.command.CommitGroup;
 import io.quorlite.internal.command.CommitReceipt;
 import io.quorlite.internal.sql.common.CommitGroupPosition;
 import io.quorlite.internal.sql.common.SessionMemory;
 import io.quorlite.internal.sql.common.SqlFailure;
-import io.quorlite.internal.sql.legacy.StatementRecorder;
 import io.quorlite.internal.sql.pages.FileImage;
 import io.quorlite.internal.sql.statement.SqlWriter;
 import io.quorlite.jdbc.session.internal.LargeStack;
@@ -45,7 +43,7 @@ public final class OpenCommitGroup {
     private final SqlWriter writer;
     private final long database;
     private final CommitGroupPosition base;
-    private final GroupFormat format;
+    private final boolean hasPageFormat;
     private final long timeMillis;
     private final boolean foreignKeysOff;
     private final List<LeaderTransaction> finished = new ArrayList<>();
@@ -67,14 +65,14 @@ public final class OpenCommitGroup {
             SqlWriter writer,
             long database,
             CommitGroupPosition base,
-            GroupFormat format,
+            boolean hasPageFormat,
             long timeMillis,
             boolean foreignKeysOff)
             throws SQLException {
         this.writer = writer;
         this.database = database;
         this.base = base;
-        this.format = format;
+        this.hasPageFormat = hasPageFormat;
         this.timeMillis = timeMillis;
         this.foreignKeysOff = foreignKeysOff;
         this.enforcesForeignKeys = !foreignKeysOff && !writer.isDatabaseForeignKeysOff();
@@ -90,8 +88,11 @@ public final class OpenCommitGroup {
         return base;
     }
 
-    GroupFormat format() {
-        return format;
+    /**
+     * Returns whether an earlier group has given the database its checksum. Until then, the members' files may differ.
+     */
+    boolean hasPageFormat() {
+        return hasPageFormat;
     }
 
     /** Returns the leader's wall-clock time at the start of the group. */
@@ -174,17 +175,6 @@ public final class OpenCommitGroup {
         begun.begin();
         current = begun;
         return begun;
-    }
-
-    /** Returns a recorder for the next transaction's statements, or null if the group is replicated by pages. */
-    @Nullable StatementRecorder newRecorder(long seed) {
-        return format == GroupFormat.STATEMENTS ? new StatementRecorder(seed, timeMillis, resultHash()) : null;
-    }
-
-    private long resultHash() {
-        return finished.isEmpty()
-                ? base.hash()
-                : finished.get(finished.size() - 1).recorded().hash();
     }
 
     /**
@@ -317,23 +307,5 @@ public final class OpenCommitGroup {
         SQLException reason() {
             return reason;
         }
-    }
-
-    /**
-     * Returns the command that replicates the finished transactions of a group in the format
-     * {@link GroupFormat#STATEMENTS}.
-     */
-    CommitGroup toStatements() {
-        return new CommitGroup(
-                database,
-                base.sequence() + 1,
-                base.hash(),
-                resultHash(),
-                exclusive,
-                foreignKeysOff,
-                timeMillis,
-                finished.stream()
-                        .map(transaction -> transaction.recorded().transaction())
-                        .toList());
     }
 }

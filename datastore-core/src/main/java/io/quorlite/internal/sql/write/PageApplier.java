@@ -2,11 +2,11 @@ package io.quorlite.internal.sql.write;
 
 import io.quorlite.internal.command.PageChunk;
 import io.quorlite.internal.command.SqlEntry;
+import io.quorlite.internal.migration.sql.LegacyFormat;
 import io.quorlite.internal.sql.common.ApplyPostponedException;
 import io.quorlite.internal.sql.common.ApplySpace;
 import io.quorlite.internal.sql.common.CommitGroupPosition;
 import io.quorlite.internal.sql.common.SpaceLedger;
-import io.quorlite.internal.sql.legacy.LegacyFormat;
 import io.quorlite.internal.sql.pages.PageStore;
 import io.quorlite.internal.sql.pages.PageUpdate;
 import io.quorlite.internal.sql.statement.WriterFlags;

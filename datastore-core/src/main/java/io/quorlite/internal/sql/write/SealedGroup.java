@@ -1,6 +1,5 @@
 package io.quorlite.internal.sql.write;
 
-import io.quorlite.internal.command.CommitGroup;
 import io.quorlite.internal.command.PageChunk;
 import io.quorlite.internal.command.SqlEntry;
 import io.quorlite.internal.sql.common.SqliteError;
@@ -68,7 +67,7 @@ final class SealedGroup {
      * Returns the next log entry. Call it again only after that entry is committed, and only if it was not the last.
      */
     SqlEntry nextEntry() throws IOException, SQLException {
-        SqlEntry entry = group.format() == GroupFormat.STATEMENTS ? group.toStatements() : nextChunk();
+        SqlEntry entry = nextChunk();
         latest = entry;
         return entry;
     }
@@ -123,12 +122,10 @@ final class SealedGroup {
      * thread.
      */
     boolean awaits(SqlEntry entry) {
-        SqlEntry own = latest;
-        if (own instanceof PageChunk chunk && entry instanceof PageChunk other) {
-            return chunk.sequence() == other.sequence()
-                    && chunk.group() == other.group()
-                    && chunk.number() == other.number();
-        }
-        return own instanceof CommitGroup statements && entry instanceof CommitGroup other && statements.isSame(other);
+        return latest instanceof PageChunk chunk
+                && entry instanceof PageChunk other
+                && chunk.sequence() == other.sequence()
+                && chunk.group() == other.group()
+                && chunk.number() == other.number();
     }
 }

@@ -3,20 +3,19 @@ package io.quorlite.internal.sql.write;
 import io.quorlite.internal.command.CommitGroup;
 import io.quorlite.internal.command.PageChunk;
 import io.quorlite.internal.command.SqlEntry;
+import io.quorlite.internal.migration.sql.LegacyFormat;
 import io.quorlite.internal.sql.common.ApplyPostponedException;
 import io.quorlite.internal.sql.common.CommitGroupPosition;
 import io.quorlite.internal.sql.common.SpaceLedger.Use;
 import io.quorlite.internal.sql.common.SqlFailure;
 import io.quorlite.internal.sql.common.SqliteError;
 import io.quorlite.internal.sql.function.SqlExtensions;
-import io.quorlite.internal.sql.legacy.CommitGroupTable;
-import io.quorlite.internal.sql.legacy.LegacyFormat;
-import io.quorlite.internal.sql.legacy.StatementRecorder;
 import io.quorlite.internal.sql.pages.FileImage;
 import io.quorlite.internal.sql.pages.PageChecksums;
 import io.quorlite.internal.sql.pages.PageScrub;
 import io.quorlite.internal.sql.pages.PageStore;
 import io.quorlite.internal.sql.pages.WalCheckpoints;
+import io.quorlite.internal.sql.statement.CommitGroupTable;
 import io.quorlite.internal.sql.statement.FileLimit;
 import io.quorlite.internal.sql.statement.SqlReader;
 import io.quorlite.internal.sql.statement.SqlReaders;
@@ -103,9 +102,6 @@ public final class WritableReplica implements AutoCloseable {
         this.groupSpace = new GroupSpace(settings.space().ledger());
         this.checkpoints = new WalCheckpoints(pages, database.writer(), groupSpace.ledger(), threads, failures);
         checkpoints.recover();
-        if (!settings.replicatesPages().getAsBoolean()) {
-            CommitGroupTable.createIfBlank(database.writer());
-        }
         CommitGroupPosition stamped = pages.position();
         this.committed = new CommittedState(
                 stamped != null ? stamped : CommitGroupTable.read(database.writer()),
@@ -163,9 +159,7 @@ public final class WritableReplica implements AutoCloseable {
         SQLiteConnection connection = database.openAnotherWriter();
         try {
             SqlWriter writer = new SqlWriter(connection, settings.extensions(), flags);
-            writer.limitStatements(() -> builder.format() == GroupFormat.STATEMENTS
-                    ? Math.min(LegacyFormat.STATEMENT_NANOS_MAX, settings.statementNanosMax())
-                    : settings.statementNanosMax());
+            writer.limitStatements(settings::statementNanosMax);
             writer.limitFile(new FileLimit(
                     writer, settings.quota(), id, settings.space(), groupSpace.reservation(), committed::bytes));
             writer.limits().limitDisk(groupSpace.ledger());
@@ -287,9 +281,6 @@ public final class WritableReplica implements AutoCloseable {
      * thread.
      */
     void requireImportPossible(long bytes) throws SqlFailure {
-        if (!settings.replicatesPages().getAsBoolean()) {
-            throw StatementRecorder.unsupported("importing pages");
-        }
         settings.quota().requireSpace(id, bytes);
         long free = Math.max(0, groupSpace.ledger().available(Use.GROWTH));
         if (free / REBUILD_COPIES < bytes) {
@@ -375,7 +366,7 @@ public final class WritableReplica implements AutoCloseable {
                         tableRoots = null;
                     }
                 } else {
-                    error = applyStatements((CommitGroup) last, own != null, index, term);
+                    applyStatements((CommitGroup) last, index, term);
                 }
             } catch (ApplyPostponedException e) {
                 checkpoints.rolledBack();
@@ -398,12 +389,11 @@ public final class WritableReplica implements AutoCloseable {
         }
     }
 
-    private @Nullable SqliteError applyStatements(CommitGroup group, boolean isOwn, long index, long term)
-            throws IOException, SQLException {
+    private void applyStatements(CommitGroup group, long index, long term) throws IOException, SQLException {
         if (committed.hasPageFormat() || group.baseHash() != position().hash()) {
             throw PageApplier.diverged(group);
         }
-        return legacy.apply(writer(), group, isOwn, index, term, committed::statementsApplied);
+        legacy.apply(writer(), group, index, term, committed::statementsApplied);
     }
 
     /** Returns whether {@link #checkpoint} should run after the group that was applied last. */
@@ -487,13 +477,9 @@ public final class WritableReplica implements AutoCloseable {
         return pages.scrub(pass, bytesMax);
     }
 
-    /**
-     * Writes a copy of the committed database to {@code target}, which must not exist. The copy is byte-exact unless
-     * the database is blank. May be called from any thread.
-     */
+    /** Copies the committed database to {@code target}. May be called from any thread. */
     public void copyTo(Path target) throws IOException {
         pages.copyTo(target);
-        LegacyFormat.completeCopy(target);
     }
 
     /** Closes the database without a checkpoint, for example after a disk error. */

@@ -293,28 +293,20 @@ public final class DataDirectory implements AutoCloseable {
         return DataFile.FOUNDING.existsIn(root);
     }
 
-    /** Returns whether the cluster may use features that version 0.1 does not support, as far as this member knows. */
-    public boolean usesFeaturesAfterFirstRelease() {
+    /** Returns whether this member has seen the cluster store its version. */
+    public boolean hasClusterVersion() {
         return beyondFormat1;
     }
 
-    /**
-     * Records in the data directory that the cluster has set its cluster version, which determines the features that
-     * members may use.
-     *
-     * @param beyondFirst whether the cluster may use features that Quorlite 0.1 does not support; if so, Quorlite 0.1
-     *     can no longer open this directory
-     */
-    public synchronized void clusterVersionSet(boolean beyondFirst) {
-        if (closed || (!founding && beyondFormat1 == beyondFirst)) {
+    /** Records that the cluster has stored its version. The first release can no longer open the directory. */
+    public synchronized void clusterVersionSet() {
+        if (closed || (!founding && beyondFormat1)) {
             return;
         }
         founding = false;
-        beyondFormat1 = beyondFirst;
+        beyondFormat1 = true;
         try {
-            if (beyondFirst) {
-                DurableFile.replace(DataFile.VERSION.in(root), FORMAT_2.getBytes(StandardCharsets.US_ASCII));
-            }
+            DurableFile.replace(DataFile.VERSION.in(root), FORMAT_2.getBytes(StandardCharsets.US_ASCII));
             Files.deleteIfExists(DataFile.FOUNDING.in(root));
         } catch (IOException e) {
             log.warn(

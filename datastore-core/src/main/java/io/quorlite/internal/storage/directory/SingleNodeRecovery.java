@@ -10,6 +10,7 @@ import io.quorlite.internal.kvstore.ClusterReassignment;
 import io.quorlite.internal.kvstore.SqliteStores;
 import io.quorlite.internal.kvstore.file.StoreFile;
 import io.quorlite.internal.kvstore.table.StorePosition;
+import io.quorlite.internal.migration.checksum.SurvivorChecksums;
 import io.quorlite.internal.raft.StoppedMember;
 import io.quorlite.internal.support.Loggers;
 import java.io.IOException;

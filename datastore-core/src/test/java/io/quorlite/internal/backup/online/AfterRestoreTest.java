@@ -98,11 +98,11 @@ class AfterRestoreTest {
             backup = backupOfOneKey(other);
         }
         try (Datastore store = open("store")) {
-            assertThatThrownBy(() ->
-                            store.restoreCluster(backup, new RestoreOptions(false, true, true, 0, false), bytes -> {}))
+            assertThatThrownBy(
+                            () -> store.restoreCluster(backup, new RestoreOptions(false, true, 0, false), bytes -> {}))
                     .hasMessageContaining("another cluster");
             long restored =
-                    store.restoreCluster(backup, new RestoreOptions(true, false, false, 5_000_000, false), bytes -> {});
+                    store.restoreCluster(backup, new RestoreOptions(true, false, 5_000_000, false), bytes -> {});
             assertThat(restored).isEqualTo(5_000_002);
             assertThat(DatastoreAccess.node(store).state().auth().isEnabled()).isTrue();
 
@@ -110,7 +110,7 @@ class AfterRestoreTest {
             await("the backup of the former data", () -> Files.exists(before));
             store.restoreCluster(before, RestoreOptions.NONE, bytes -> {});
             assertThat(DatastoreAccess.node(store).state().auth().isEnabled()).isTrue();
-            store.restoreCluster(before, new RestoreOptions(false, false, false, 0, true), bytes -> {});
+            store.restoreCluster(before, new RestoreOptions(false, false, 0, true), bytes -> {});
 
             assertThat(DatastoreAccess.node(store).state().auth().isEnabled()).isFalse();
             assertThat(DatastoreAccess.node(store).state().auth().users()).isEmpty();

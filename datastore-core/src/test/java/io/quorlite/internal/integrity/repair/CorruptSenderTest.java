@@ -21,6 +21,7 @@ import io.quorlite.internal.node.RaftLog;
 import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
 import io.quorlite.internal.storage.sqlite.InsufficientSpaceException;
 import io.quorlite.internal.storage.sqlite.Throttle;
+import io.quorlite.members.Release;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
@@ -54,7 +55,7 @@ class CorruptSenderTest {
     void startLeader() throws Exception {
         cluster = new GrowingCluster(temp, settings -> settings.logTailEntries(0));
         sender = cluster.start("n1");
-        await("the cluster's version", () -> sender.version().isAtLeast(0, 2));
+        await("the cluster's version", () -> sender.version().isAtLeast(0, Release.THIS.minor()));
         get(sender.databases().create("app"));
         TestSqlClient.repeat(cluster::leader, "app", "CREATE TABLE notes AS SELECT hex(zeroblob(50000)) AS note");
         for (int i = 0; i < 60; i++) {

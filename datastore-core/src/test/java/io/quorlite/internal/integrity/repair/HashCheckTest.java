@@ -10,8 +10,6 @@ import io.quorlite.internal.raft.memory.MemoryGroup;
 import io.quorlite.internal.raft.memory.MemoryReplication;
 import io.quorlite.members.Alarm;
 import io.quorlite.members.Alarms;
-import io.quorlite.members.ClusterVersion;
-import io.quorlite.members.Release;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.PeerAddress;
 import java.util.ArrayList;
@@ -43,8 +41,7 @@ class HashCheckTest {
             MemoryReplication replication = group.member(id, Runnable::run);
             HashTrail trail = new HashTrail();
             Alarms own = new Alarms(replication, records, Set::of);
-            HashCheck check = new HashCheck(
-                    replication, new ClusterVersion(records, Release.THIS), own, trail, () -> outvoted.add(self));
+            HashCheck check = new HashCheck(replication, own, trail, () -> outvoted.add(self));
             replication.start(new IdleReplica() {
                 @Override
                 public CompletableFuture<byte[]> answer(byte[] question) {

@@ -23,6 +23,7 @@ import io.quorlite.internal.statemachine.KvStateMachine;
 import io.quorlite.internal.storage.directory.DivergedMarker;
 import io.quorlite.internal.system.SystemTable;
 import io.quorlite.members.Alarm;
+import io.quorlite.members.Release;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
 import io.quorlite.mvcc.Op;
@@ -244,7 +245,7 @@ class RebuildTest {
         try (GrowingCluster two = new GrowingCluster(temp.resolve("growing"), settings -> {})) {
             Datastore first = two.start("n1");
             Datastore second = two.addVoter("n2", 2);
-            await("the cluster's version", () -> second.version().isAtLeast(0, 2)); // hash checks need version 0.2
+            await("the cluster's version", () -> second.version().isAtLeast(0, Release.THIS.minor()));
             put(first, "before", "1");
             two.stop("n2");
             change(two.directory("n2").resolve("db/quorlite.db"));

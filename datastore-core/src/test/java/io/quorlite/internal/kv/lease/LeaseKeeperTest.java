@@ -190,16 +190,15 @@ class LeaseKeeperTest {
     }
 
     @Test
-    void timeToLiveReturnsKeysAndRemainingTtl() {
+    void timeToLiveReturnsTheRemainingTtlWithoutKeys() {
         table.grant(new Lease(7, 10, 0));
         table.attach(7, Bytes.utf8("a"));
         keeper.promote(TERM);
         nowMillis = 3_000 + EXTEND_MILLIS;
-        CompletableFuture<byte[]> answer = keeper.handle(new LeaseRequest(LeaseRequest.Kind.TIME_TO_LIVE_WITH_KEYS, 7));
+        CompletableFuture<byte[]> answer = keeper.handle(new LeaseRequest(LeaseRequest.Kind.TIME_TO_LIVE, 7));
         replication.takeBarrier().complete(0L);
 
-        assertThat(LeaseRequest.decodeStatus(7, answer.join()))
-                .isEqualTo(new LeaseStatus(7, 10, 7, List.of(Bytes.utf8("a"))));
+        assertThat(LeaseRequest.decodeStatus(7, answer.join())).isEqualTo(new LeaseStatus(7, 10, 7, List.of()));
     }
 
     @Test

@@ -15,6 +15,7 @@ import io.quorlite.datastore.GrowingCluster;
 import io.quorlite.datastore.LoopbackCluster;
 import io.quorlite.datastore.TestSqlClient;
 import io.quorlite.internal.node.StoreReplica;
+import io.quorlite.members.Release;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.system.SystemTxn;
 import io.quorlite.testing.Full;
@@ -118,13 +119,13 @@ class StoreSnapshotsTest {
                 CompletableFuture<String> format = new CompletableFuture<>();
                 formats.add(format);
                 member.system().listen(() -> {
-                    if (member.version().isAtLeast(0, 2)) {
+                    if (member.version().isAtLeast(0, Release.THIS.minor())) {
                         format.complete(contentOf(file.toFile()));
                     }
                 });
             }
             Datastore leader = cluster.member(cluster.leader());
-            await("the cluster's version", () -> leader.version().isAtLeast(0, 2));
+            await("the cluster's version", () -> leader.version().isAtLeast(0, Release.THIS.minor()));
             // This change calls any listener that was registered only after the version was applied.
             get(leader.system().commit(SystemTxn.put("test", Bytes.utf8("x"))));
             for (CompletableFuture<String> format : formats) {
@@ -226,7 +227,7 @@ class StoreSnapshotsTest {
     }
 
     private static void begin(Datastore store) throws Exception {
-        await("the cluster's version", () -> store.version().isAtLeast(0, 2));
+        await("the cluster's version", () -> store.version().isAtLeast(0, Release.THIS.minor()));
         get(store.databases().create("app"));
         repeat(() -> store, "app", "CREATE TABLE numbers (n INTEGER PRIMARY KEY)");
     }

@@ -12,18 +12,17 @@ import org.junit.jupiter.api.Test;
 
 class VoterConditionsTest {
     @Test
-    void extendsTheReportOfRelease04() {
+    void keepsTheLayoutOfAReport() {
         byte[] former = HexFormat.of().parseHex("010000000000000009020001");
         Report full = new Report(2, Responsiveness.PROMPT, 9, Rank.PREFERRED, Fitness.DISK_FULL, true);
         byte[] encoded = VoterConditions.encode(full);
 
         assertThat(encoded).startsWith(former);
         assertThat(VoterConditions.decode(2, ByteBuffer.wrap(encoded))).isEqualTo(full);
-        assertThat(VoterConditions.decode(2, ByteBuffer.wrap(former))).isEqualTo(full.withFitness(Fitness.RELUCTANT));
     }
 
     @Test
-    void backloggedVoterIsSlowForRelease05() {
+    void encodesABackloggedVoterInTheLastField() {
         Report report = new Report(2, Responsiveness.BACKLOGGED, 9, Rank.PREFERRED, Fitness.FIT, false);
 
         byte[] encoded = VoterConditions.encode(report);

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.LoopbackCluster;
+import io.quorlite.members.Release;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
@@ -44,7 +45,7 @@ class LargeTransactionTest {
     @BeforeEach
     void start() throws Exception {
         cluster = new LoopbackCluster(temp, settings -> {}).startAll();
-        await("the cluster's version", () -> leader().version().isAtLeast(0, 3));
+        await("the cluster's version", () -> leader().version().isAtLeast(0, Release.THIS.minor()));
         get(leader().databases().create("app"));
         repeat(this::leader, "app", "CREATE TABLE IF NOT EXISTS t(a INTEGER PRIMARY KEY, b)");
     }

@@ -15,6 +15,7 @@ import io.quorlite.datastore.Disks;
 import io.quorlite.datastore.LoopbackCluster;
 import io.quorlite.internal.node.RaftLog;
 import io.quorlite.internal.storage.disk.Volume;
+import io.quorlite.members.Release;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
@@ -73,7 +74,7 @@ class SqlDiskFullTest {
         for (int i = 0; i < LoopbackCluster.SIZE; i++) {
             stores.add(open(i, large));
         }
-        await("the cluster's version", () -> leader().version().isAtLeast(0, 2));
+        await("the cluster's version", () -> leader().version().isAtLeast(0, Release.THIS.minor()));
         victim = (stores.indexOf(leader()) + 1) % LoopbackCluster.SIZE;
         get(leader().membership()
                 .demote(stores.get(victim).status().replication().memberId()));

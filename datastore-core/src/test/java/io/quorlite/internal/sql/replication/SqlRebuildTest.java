@@ -11,6 +11,7 @@ import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreAccess;
 import io.quorlite.datastore.LoopbackCluster;
 import io.quorlite.datastore.TestSqlClient;
+import io.quorlite.members.Release;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
@@ -41,7 +42,7 @@ class SqlRebuildTest {
     @BeforeEach
     void start() throws Exception {
         cluster = new LoopbackCluster(temp, settings -> {}).startAll();
-        await("the cluster's version", () -> leader.call().version().isAtLeast(0, 2));
+        await("the cluster's version", () -> leader.call().version().isAtLeast(0, Release.THIS.minor()));
         get(leader.call().databases().create("app"));
         repeat(leader, "app", "CREATE TABLE numbers (n INTEGER PRIMARY KEY)");
         repeat(leader, "app", "INSERT INTO numbers VALUES (1), (2), (3)");

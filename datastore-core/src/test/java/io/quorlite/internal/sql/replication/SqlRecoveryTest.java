@@ -23,6 +23,7 @@ import io.quorlite.internal.sql.storage.SqlFile;
 import io.quorlite.internal.storage.directory.StoppedDirectory;
 import io.quorlite.internal.storage.sqlite.Throttle;
 import io.quorlite.internal.support.LogQueue;
+import io.quorlite.members.Release;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
@@ -229,7 +230,7 @@ class SqlRecoveryTest {
     }
 
     private static void begin(Datastore store) throws Exception {
-        await("the cluster's version", () -> store.version().isAtLeast(0, 2));
+        await("the cluster's version", () -> store.version().isAtLeast(0, Release.THIS.minor()));
         get(store.databases().create("app"));
         repeat(() -> store, "app", "CREATE TABLE t(a INTEGER PRIMARY KEY)");
         repeat(() -> store, "app", "INSERT INTO t VALUES (1), (2)");

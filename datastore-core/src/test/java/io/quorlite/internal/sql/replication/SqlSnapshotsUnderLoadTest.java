@@ -12,6 +12,7 @@ import io.quorlite.datastore.GrowingCluster;
 import io.quorlite.datastore.LoopbackCluster;
 import io.quorlite.datastore.TestSqlClient;
 import io.quorlite.internal.sql.storage.SqlDatabase;
+import io.quorlite.members.Release;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
@@ -50,7 +51,7 @@ class SqlSnapshotsUnderLoadTest {
                         temp, settings -> settings.snapshotEntries(40).logTailEntries(5))
                 .startAll()) {
             Callable<Datastore> leader = () -> cluster.member(cluster.leader());
-            await("the cluster's version", () -> leader.call().version().isAtLeast(0, 2));
+            await("the cluster's version", () -> leader.call().version().isAtLeast(0, Release.THIS.minor()));
             get(leader.call().databases().create("app"));
             repeat(leader, "app", "CREATE TABLE numbers (n INTEGER PRIMARY KEY, r DEFAULT (random()))");
             try (TestSqlClient client = new TestSqlClient(leader)) {

@@ -68,7 +68,7 @@ class LeaderSessionsTest {
         var sql = DatastoreAccess.node(store).sql();
         leader = new LeaderSessions(replication, failover, sql.sessions(), sql.drain());
         session = new RemoteSession(
-                new LeaderSqlTransport(replication, failover, () -> true, FOLLOWER, Duration.ofSeconds(60)),
+                new LeaderSqlTransport(replication, failover, FOLLOWER, Duration.ofSeconds(60)),
                 Long.toHexString(Objects.requireNonNull(DatastoreAccess.database(store, "app"))
                         .id()),
                 false);

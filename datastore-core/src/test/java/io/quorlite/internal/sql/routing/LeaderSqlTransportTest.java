@@ -38,11 +38,7 @@ class LeaderSqlTransportTest {
                 Objects.requireNonNull(DatastoreAccess.database(store, "app")).id());
         try (Session session = new RemoteSession(
                 new LeaderSqlTransport(
-                        replication,
-                        DatastoreAccess.node(store).log().failover(),
-                        () -> true,
-                        1,
-                        Duration.ofSeconds(5)),
+                        replication, DatastoreAccess.node(store).log().failover(), 1, Duration.ofSeconds(5)),
                 id,
                 false)) {
             session.execute(Request.of("CREATE TABLE t(a)"));

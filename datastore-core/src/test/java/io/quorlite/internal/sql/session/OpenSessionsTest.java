@@ -35,7 +35,7 @@ class OpenSessionsTest {
                 TransactionRunner session = member.session();
                 OpenSessions sessions = new OpenSessions(tasks::add, InMemoryMember::fail);
                 LocalSession client = LocalSession.open(
-                        barrier -> session, () -> {}, timer, sessions, () -> true, new TableChanges(Runnable::run))) {
+                        barrier -> session, () -> {}, timer, sessions, new TableChanges(Runnable::run))) {
             sessions.expireIdle(0);
             assertThat(tasks).as("nothing to end").isEmpty();
 

@@ -1,6 +1,5 @@
 package io.quorlite.internal.sql.statement;
 
-import io.quorlite.internal.sql.legacy.CommitGroupTable;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HexFormat;

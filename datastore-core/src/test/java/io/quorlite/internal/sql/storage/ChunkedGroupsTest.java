@@ -76,8 +76,6 @@ class ChunkedGroupsTest {
                         InMemoryMember.THREADS,
                         InMemoryMember::fail,
                         space,
-                        () -> true,
-                        () -> true,
                         () -> false,
                         SqlExtensions.NONE));
         follower.reconcile(Set.of(1L));

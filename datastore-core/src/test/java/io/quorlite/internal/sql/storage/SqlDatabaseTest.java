@@ -5,14 +5,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorlite.internal.command.SqlEntry;
+import io.quorlite.internal.migration.sql.StatementGroups;
 import io.quorlite.internal.sql.common.ApplySpace;
 import io.quorlite.internal.sql.common.CommitGroupPosition;
 import io.quorlite.internal.sql.common.SqlFailure;
 import io.quorlite.internal.sql.function.SqlExtensions;
-import io.quorlite.internal.sql.legacy.CommitGroupTable;
 import io.quorlite.internal.sql.pages.WalCheckpoints;
 import io.quorlite.internal.sql.session.TransactionRunner;
 import io.quorlite.internal.sql.session.TransactionRunnerTest;
+import io.quorlite.internal.sql.statement.CommitGroupTable;
 import io.quorlite.internal.sql.statement.RowSink;
 import io.quorlite.internal.sql.statement.SqlQuota;
 import io.quorlite.internal.sql.statement.TableDump;
@@ -69,7 +70,6 @@ class SqlDatabaseTest {
     private final List<SqlEntry> log = new ArrayList<>();
     private final Map<SqlDatabase, DispatchedIndex> logs = new IdentityHashMap<>();
     private final AtomicReference<@Nullable Throwable> fatal = new AtomicReference<>();
-    private volatile boolean replicatesPages = true;
 
     @SuppressWarnings("NullAway.Init") // set by lead()
     private SqlDatabase database;
@@ -82,12 +82,15 @@ class SqlDatabaseTest {
         lead("leader.db");
     }
 
-    /** Starts again with a new database in a cluster of version 0.2. */
-    private void replicateStatements() throws Exception {
-        close();
+    /** Replaces the log with one of release 0.2: the table, and then a group for each statement. */
+    private void logStatements(String... statements) throws Exception {
         log.clear();
-        replicatesPages = false;
-        lead("statements.db");
+        try (WritableReplica old = Replicas.open(directory.resolve("statements.db"))) {
+            log.addAll(StatementGroups.commit(old, "CREATE TABLE t(a INTEGER PRIMARY KEY, b)"));
+            for (String sql : statements) {
+                log.addAll(StatementGroups.commit(old, sql));
+            }
+        }
     }
 
     private void lead(String file) throws Exception {
@@ -122,25 +125,12 @@ class SqlDatabaseTest {
                         InMemoryMember.THREADS,
                         fatal::set,
                         room,
-                        () -> replicatesPages,
-                        () -> false,
                         () -> false,
                         SqlExtensions.NONE),
                 new SqlQuota(List.of()),
                 () -> {});
         logs.put(opened, passed);
         return opened;
-    }
-
-    @Test
-    void rejectsForeignKeySettingUntilUpgradeIsFinalized() throws Exception {
-        ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
-        try (Session client = database.open(() -> database.awaitApplied(log.size()), () -> true, timer)) {
-            assertThatThrownBy(() -> client.execute(Request.of("SELECT 1; pragma main.QUORLITE_FOREIGN_KEYS(0)")))
-                    .hasMessageContaining("until the upgrade to 0.4 is finalized");
-        } finally {
-            timer.shutdownNow();
-        }
     }
 
     private void commit(SqlEntry round, long term, Runnable lost) {
@@ -245,13 +235,12 @@ class SqlDatabaseTest {
 
     @Test
     void divergedReplicaStopsServing() throws Exception {
-        replicateStatements();
+        logStatements("INSERT INTO t(b) VALUES ('a')", "UPDATE t SET b = 'b'");
         try (WritableReplica other = Replicas.open(directory.resolve("other.db"))) {
             Replicas.apply(other, List.of(log.get(0)), 1);
             other.writer().run("INSERT INTO t(b) VALUES ('from nowhere')", List.of(), RowSink.DISCARD);
         }
-        run("INSERT INTO t(b) VALUES ('a')");
-        run("UPDATE t SET b = 'b'");
+
         try (SqlDatabase other = open("other.db", (round, term, lost) -> lost.run())) {
             apply(other, 2);
             apply(other, 3);
@@ -278,8 +267,7 @@ class SqlDatabaseTest {
     /** The interrupted entry is replayed from the log after reopening. */
     @Test
     void closeInterruptsApplyOfLongStatement() throws Exception {
-        replicateStatements();
-        run(
+        logStatements(
                 "INSERT INTO t(b) WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 500000) SELECT i FROM n");
         CountDownLatch running = new CountDownLatch(1);
         ApplySpace room = new ApplySpace() {
@@ -315,8 +303,7 @@ class SqlDatabaseTest {
      */
     @Test
     void fullDiskPausesApplyAndRetainsLogEntry() throws Exception {
-        replicateStatements();
-        run(
+        logStatements(
                 "INSERT INTO t(b) WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 500000) SELECT i FROM n");
         AtomicInteger looks = new AtomicInteger();
         ApplySpace room = new ApplySpace() {
@@ -374,8 +361,6 @@ class SqlDatabaseTest {
                 InMemoryMember.THREADS,
                 fatal::set,
                 room,
-                () -> replicatesPages,
-                () -> false,
                 () -> false,
                 SqlExtensions.NONE);
         try (SqlDatabases all = new SqlDatabases(directory.resolve("follower"), surroundings)) {
@@ -409,7 +394,7 @@ class SqlDatabaseTest {
     /** The next commit group's base hash reveals the divergence, even if its own results would match. */
     @Test
     void replicaWithDifferentBaseHashStopsServing() throws Exception {
-        replicateStatements();
+        logStatements("INSERT INTO t(b) VALUES ('a')");
         try (WritableReplica other = Replicas.open(directory.resolve("past.db"))) {
             Replicas.apply(other, List.of(log.get(0)), 1);
             CommitGroupPosition had = other.position();
@@ -418,7 +403,7 @@ class SqlDatabaseTest {
                     other.writer().connection(), new CommitGroupPosition(had.sequence(), had.hash() + 1, 1, 1));
             other.writer().commit();
         }
-        run("INSERT INTO t(b) VALUES ('a')");
+
         try (SqlDatabase other = open("past.db", (round, term, lost) -> lost.run())) {
             apply(other, 1);
             other.awaitApplied(1);

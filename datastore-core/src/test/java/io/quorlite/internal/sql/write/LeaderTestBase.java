@@ -81,18 +81,11 @@ abstract class LeaderTestBase {
 
     @BeforeEach
     void open() throws Exception {
-        start("leader.db", true);
+        start("leader.db");
     }
 
-    /** Starts again with a new database in a cluster of version 0.2. */
-    void replicateStatements() throws Exception {
-        replica.close();
-        committed.clear();
-        start("statements.db", false);
-    }
-
-    private void start(String file, boolean replicatesPages) throws Exception {
-        replica = Replicas.open(directory.resolve(file), () -> replicatesPages);
+    private void start(String file) throws Exception {
+        replica = Replicas.open(directory.resolve(file));
         lead();
         write("CREATE TABLE t(a INTEGER PRIMARY KEY, b UNIQUE)");
     }

@@ -250,26 +250,6 @@ class LeaderTransactionsTest extends LeaderTestBase {
         assertFollowerMatches();
     }
 
-    /**
-     * The rejection replays the recorded statements, and the first one must fail again although the pragma ran later.
-     */
-    @Test
-    void rejectionAfterDeferForeignKeysPreservesEarlierResults() throws Exception {
-        replicateStatements();
-        write("CREATE TABLE c(t REFERENCES t)");
-        ScheduledTransaction scheduled = newTransaction();
-        assertThatThrownBy(() -> run(scheduled, "INSERT INTO c VALUES (9)"))
-                .hasMessage("FOREIGN KEY constraint failed");
-        run(scheduled, "PRAGMA defer_foreign_keys = ON");
-        run(scheduled, "INSERT INTO c VALUES (1)");
-        assertThatThrownBy(() -> run(scheduled, "INSERT INTO t(a) VALUES (" + Long.MAX_VALUE + ")"))
-                .satisfies(kind(Kind.REFUSED));
-        run(scheduled, "INSERT INTO t VALUES (1, 1)");
-        commitNext(() -> transactions.commit(scheduled));
-        assertThat(rows("SELECT t FROM c")).containsExactly("1");
-        assertFollowerMatches();
-    }
-
     @Test
     void insertOrRollbackDiscardsWholeTransaction() throws Exception {
         write("INSERT INTO t(b) VALUES (1)");
@@ -326,7 +306,7 @@ class LeaderTransactionsTest extends LeaderTestBase {
     void largeGroupFailsIfDiskFillsBetweenItsChunks() throws Exception {
         AtomicBoolean full = new AtomicBoolean();
         replica.close();
-        replica = Replicas.open(directory.resolve("leader.db"), () -> true, new ApplySpace() {
+        replica = Replicas.open(directory.resolve("leader.db"), new ApplySpace() {
             @Override
             public long freeBytes() {
                 return full.get() ? 0 : Long.MAX_VALUE;

@@ -3,17 +3,16 @@ package io.quorlite.internal.sql.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.internal.command.SqlEntry;
+import io.quorlite.internal.migration.sql.StatementGroups;
 import io.quorlite.internal.sql.common.CommitGroupPosition;
 import io.quorlite.internal.sql.pages.DatabaseHeader;
+import io.quorlite.internal.sql.statement.CommitGroupTable;
 import io.quorlite.internal.sql.statement.TableDump;
 import io.quorlite.internal.sql.storage.SqlFile;
-import io.quorlite.internal.storage.sqlite.DatabaseCopies;
-import io.quorlite.internal.storage.sqlite.SqliteDatabase;
 import io.quorlite.internal.storage.sqlite.Throttle;
 import io.quorlite.testing.SafetyVerdict;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -31,10 +30,12 @@ class NewDatabaseTest {
     @TempDir
     Path directory;
 
-    private WritableReplica open(String name, boolean blank) throws IOException {
+    private WritableReplica open(String name, boolean blank) throws IOException, SQLException {
         Path file = directory.resolve(name);
         if (!blank) {
-            Replicas.open(file, () -> false).close();
+            try (WritableReplica old = Replicas.open(file)) {
+                CommitGroupTable.createIfBlank(old.writer().connection());
+            }
         }
         return Replicas.open(file);
     }
@@ -54,13 +55,6 @@ class NewDatabaseTest {
                 assertThat(TableDump.rows(replica.writer(), "SELECT * FROM pragma_page_size, pragma_auto_vacuum"))
                         .containsExactly("8192|2");
             }
-        }
-    }
-
-    @Test
-    void clusterOfVersion02CreatesTheInternalTable() throws Exception {
-        try (WritableReplica replica = Replicas.open(directory.resolve("new.db"), () -> false)) {
-            assertThat(tables(replica)).containsExactly("_quorlite");
         }
     }
 
@@ -84,8 +78,6 @@ class NewDatabaseTest {
             assertThat(String.join("", tables(follower))).isEqualTo(table);
             assertThat(Replicas.bytes(follower, directory)).isEqualTo(Replicas.bytes(leader, directory));
         }
-        // A member that does not know the cluster version yet must not take the file for a new one.
-        Replicas.open(directory.resolve("follower.db"), () -> false).close();
         assertThat(DatabaseHeader.positionOf(directory.resolve("follower.db"))).isNotNull();
         assertThat(SqlFile.verify(directory.resolve("follower.db"), Throttle.none()))
                 .isEqualTo(1);
@@ -130,30 +122,16 @@ class NewDatabaseTest {
     /** A member that has lost its file creates a blank one, although the log begins before the upgrade from 0.2. */
     @Test
     void blankDatabaseReplaysStatementsOfVersion02() throws Exception {
-        try (WritableReplica leader = Replicas.open(directory.resolve("leader.db"), () -> false);
+        try (WritableReplica leader = Replicas.open(directory.resolve("leader.db"));
                 WritableReplica follower = open("follower.db", true)) {
             apply(
-                    Replicas.build(leader, 1, "CREATE TABLE t(a)", "INSERT INTO t SELECT rootpage FROM sqlite_schema"),
+                    StatementGroups.build(
+                            leader, "CREATE TABLE t(a)", "INSERT INTO t SELECT rootpage FROM sqlite_schema"),
                     leader,
                     follower);
 
             assertThat(follower.position()).isEqualTo(leader.position());
             assertThat(TableDump.of(follower.writer())).isEqualTo(TableDump.of(leader.writer()));
-        }
-    }
-
-    @Test
-    void snapshotOfBlankDatabaseHasThePositionThatRelease03Requires() throws Exception {
-        Path copy = directory.resolve("copy");
-        try (WritableReplica replica = open("new.db", true)) {
-            replica.copyTo(copy);
-            assertThat(tables(replica)).isEmpty();
-        }
-
-        assertThat(SqlFile.verify(copy, Throttle.none())).isZero();
-        try (Connection connection = DatabaseCopies.openForChange(copy)) {
-            assertThat(SqliteDatabase.queryLong(connection, "SELECT sequence FROM _quorlite"))
-                    .isZero();
         }
     }
 

@@ -18,7 +18,6 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -31,30 +30,17 @@ public final class Replicas {
 
     private Replicas() {}
 
-    /** Opens a replica that replicates pages. */
     public static WritableReplica open(Path file) throws IOException {
-        return open(file, () -> true);
+        return open(file, ApplySpace.UNLIMITED);
     }
 
-    /** Opens a replica that replicates statements until {@code replicatesPages} is true. */
-    public static WritableReplica open(Path file, BooleanSupplier replicatesPages) throws IOException {
-        return open(file, replicatesPages, ApplySpace.UNLIMITED);
+    static WritableReplica open(Path file, ApplySpace space) throws IOException {
+        return open(file, space, () -> ConversionPermit.UNCHECKED);
     }
 
-    static WritableReplica open(Path file, BooleanSupplier replicatesPages, ApplySpace space) throws IOException {
-        return open(file, replicatesPages, space, () -> ConversionPermit.UNCHECKED);
-    }
-
-    static WritableReplica open(
-            Path file, BooleanSupplier replicatesPages, ApplySpace space, Supplier<ConversionPermit> permit)
-            throws IOException {
+    static WritableReplica open(Path file, ApplySpace space, Supplier<ConversionPermit> permit) throws IOException {
         ReplicaSettings settings = new ReplicaSettings(
-                replicatesPages,
-                SqlExtensions.NONE,
-                TimeUnit.SECONDS.toNanos(30),
-                new SqlQuota(List.of()),
-                space,
-                permit);
+                SqlExtensions.NONE, TimeUnit.SECONDS.toNanos(30), new SqlQuota(List.of()), space, permit);
         return WritableReplica.open(
                 file, 1, settings, new PageChecksums(), InMemoryMember.THREADS, InMemoryMember::fail);
     }

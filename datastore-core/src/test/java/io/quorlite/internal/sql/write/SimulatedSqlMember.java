@@ -24,7 +24,6 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -40,7 +39,6 @@ final class SimulatedSqlMember implements Replica {
         STALE
     }
 
-    private final BooleanSupplier replicatesPages;
     private final MemoryGroup group;
     private final long id;
     private final Path file;
@@ -54,15 +52,13 @@ final class SimulatedSqlMember implements Replica {
     private SessionState memory = new SessionState(0, 0);
     private @Nullable Throwable fatal;
 
-    SimulatedSqlMember(MemoryGroup group, long id, Path file, Simulation random, BooleanSupplier replicatesPages)
-            throws IOException {
-        this.replicatesPages = replicatesPages;
+    SimulatedSqlMember(MemoryGroup group, long id, Path file, Simulation random) throws IOException {
         this.group = group;
         this.id = id;
         this.file = file;
         this.random = random;
         this.statements = new StatementGenerator(random);
-        replica = Replicas.open(file, replicatesPages);
+        replica = Replicas.open(file);
         log = group.member(id, mailbox::add);
         log.start(this);
     }
@@ -201,7 +197,7 @@ final class SimulatedSqlMember implements Replica {
         mailbox.clear();
         proposed = List.of();
         memory = new SessionState(0, 0);
-        replica = Replicas.open(file, replicatesPages);
+        replica = Replicas.open(file);
         log = group.member(id, mailbox::add);
         log.start(this);
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorlite.internal.command.SqlEntry;
+import io.quorlite.internal.migration.sql.StatementGroups;
 import io.quorlite.internal.sql.common.ApplyPostponedException;
 import io.quorlite.internal.sql.common.ApplySpace;
 import io.quorlite.internal.sql.common.SpaceLedger;
@@ -59,8 +60,8 @@ class SmallDiskTest {
 
     @Test
     void conversionThatDoesNotFitFailsBeforeItsFirstChunk() throws Exception {
-        try (WritableReplica old = Replicas.open(file(), () -> false)) {
-            commit(old, TABLE, FILL_8_MIB);
+        try (WritableReplica old = Replicas.open(file())) {
+            StatementGroups.commit(old, TABLE, FILL_8_MIB);
         }
         try (WritableReplica leader = open()) {
             disk.leave(19 * MIB);
@@ -77,8 +78,8 @@ class SmallDiskTest {
 
     @Test
     void leaderPostponesItsOwnGroupIfTheSpaceForTheWalIsGone() throws Exception {
-        try (WritableReplica old = Replicas.open(file(), () -> false)) {
-            commit(old, TABLE, FILL_8_MIB);
+        try (WritableReplica old = Replicas.open(file())) {
+            StatementGroups.commit(old, TABLE, FILL_8_MIB);
         }
         try (WritableReplica leader = open()) {
             assertPostponed(leader, Replicas.build(leader, 9, "INSERT INTO t VALUES (1, 1)"));
@@ -171,7 +172,7 @@ class SmallDiskTest {
     }
 
     private WritableReplica open() throws IOException {
-        return Replicas.open(file(), () -> true, disk);
+        return Replicas.open(file(), disk);
     }
 
     private Path file() {

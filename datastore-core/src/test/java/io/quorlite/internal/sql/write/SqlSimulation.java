@@ -30,7 +30,6 @@ final class SqlSimulation {
     private final MemoryGroup group;
     private final List<SimulatedSqlMember> members = new ArrayList<>();
     private long sequence;
-    private boolean replicatesPages;
 
     SqlSimulation(Path directory, long seed) throws IOException {
         random = new Simulation(seed);
@@ -38,19 +37,13 @@ final class SqlSimulation {
                 .mapToObj(id -> new Member(id, "m" + id, new PeerAddress("127.0.0.1", 0), false))
                 .toList());
         for (long id = 1; id <= MEMBERS; id++) {
-            members.add(new SimulatedSqlMember(
-                    group, id, directory.resolve("member-" + id + ".db"), random, () -> replicatesPages));
+            members.add(new SimulatedSqlMember(group, id, directory.resolve("member-" + id + ".db"), random));
         }
     }
 
     void createSchema() throws IOException, SqlFailure, SQLException {
         members.get(0).makeSchema(this::entry);
         members.forEach(SimulatedSqlMember::catchUp);
-    }
-
-    /** Makes the members replicate pages from now on. */
-    void finalizeUpgrade() {
-        replicatesPages = true;
     }
 
     /** Runs the given number of random steps, then lets all members apply the whole log. */

@@ -2,8 +2,8 @@ package io.quorlite.internal.sql.write;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorlite.internal.migration.sql.LegacyFormat;
 import io.quorlite.internal.simulation.SeedLoop;
-import io.quorlite.internal.sql.legacy.LegacyFormat;
 import io.quorlite.internal.sql.statement.TableDump;
 import io.quorlite.internal.sql.write.SimulatedSqlMember.ApplyResult;
 import io.quorlite.testing.Full;
@@ -19,12 +19,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests that members which applied the same log have the same rows, despite leader changes and restarts. Each run
- * replicates statements first and then pages, after which the files must be identical. Add any failing seed here as a
- * regression case.
+ * Tests that members which applied the same log have the same rows, despite leader changes and restarts. Their files
+ * must be identical too. Add any failing seed here as a regression case.
  */
 class SqlSimulationTest {
-    private static final int STEPS_PER_FORMAT = 75;
+    private static final int STEPS_PER_CHECK = 75;
     private static final int SEEDS = 8;
     private static final double MINUTES = 0.1;
 
@@ -51,12 +50,11 @@ class SqlSimulationTest {
         Path home = Files.createDirectory(directory.resolve("seed-" + seed));
         SqlSimulation simulation = new SqlSimulation(home, seed);
         simulation.createSchema();
-        simulation.run(STEPS_PER_FORMAT);
+        simulation.run(STEPS_PER_CHECK);
         assertSameRows(simulation, seed);
 
-        simulation.finalizeUpgrade();
         long before = simulation.members().get(0).replica().position().sequence();
-        simulation.run(STEPS_PER_FORMAT);
+        simulation.run(STEPS_PER_CHECK);
 
         assertSameRows(simulation, seed);
         byte[] bytes = Replicas.bytes(simulation.members().get(0).replica(), home);

@@ -5,12 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorlite.internal.command.SqlEntry;
 import io.quorlite.internal.command.SqlStatement.SessionState;
-import io.quorlite.internal.command.SqlValue;
+import io.quorlite.internal.migration.sql.StatementGroups;
 import io.quorlite.internal.sql.common.ApplySpace;
 import io.quorlite.internal.sql.common.CommitGroupPosition;
 import io.quorlite.internal.sql.common.SqlFailure;
 import io.quorlite.internal.sql.common.SqliteError;
-import io.quorlite.internal.sql.legacy.StatementRecorder;
 import io.quorlite.internal.sql.statement.RowSink;
 import io.quorlite.internal.sql.statement.SqlResult;
 import io.quorlite.internal.sql.statement.StatementTraits;
@@ -34,7 +33,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.sqlite.SQLiteConfig;
 
@@ -58,15 +56,23 @@ class WritableReplicaTest {
     private long seed;
     private ConversionPermit permit = ConversionPermit.UNCHECKED;
 
-    private void open(GroupFormat format) throws Exception {
-        replicatesPages = format != GroupFormat.STATEMENTS;
+    private void openWithPages() throws Exception {
+        replicatesPages = true;
+        openBoth();
+    }
+
+    private void openWithStatements() throws Exception {
+        openBoth();
+    }
+
+    private void openBoth() throws Exception {
         leader = open("leader.db");
         follower = open("follower.db");
         commit("CREATE TABLE t(a INTEGER PRIMARY KEY, b UNIQUE)", "INSERT INTO t(b) VALUES ('first')");
     }
 
     private WritableReplica open(String file) throws IOException {
-        return Replicas.open(directory.resolve(file), () -> replicatesPages, ApplySpace.UNLIMITED, () -> permit);
+        return Replicas.open(directory.resolve(file), ApplySpace.UNLIMITED, () -> permit);
     }
 
     @AfterEach
@@ -75,10 +81,9 @@ class WritableReplicaTest {
         follower.close();
     }
 
-    @ParameterizedTest
-    @EnumSource(names = {"CHANGED_PAGES", "STATEMENTS"})
-    void commitGroupIsAppliedOnceOnLeaderAndFollower(GroupFormat format) throws Exception {
-        open(format);
+    @Test
+    void commitGroupIsAppliedOnceOnLeaderAndFollower() throws Exception {
+        openWithPages();
         List<SqlEntry> round = make("INSERT INTO t(b) VALUES (random())");
         assertThat(TableDump.rows(follower.writer(), "SELECT count(*) FROM t")).containsExactly("1");
         assertThat(leader.position().sequence()).isEqualTo(1);
@@ -93,10 +98,9 @@ class WritableReplicaTest {
                 .isEqualTo(2L);
     }
 
-    @ParameterizedTest
-    @EnumSource(names = {"CHANGED_PAGES", "STATEMENTS"})
-    void firstOfTwoGroupsOnSameStateWins(GroupFormat format) throws Exception {
-        open(format);
+    @Test
+    void firstOfTwoGroupsOnSameStateWins() throws Exception {
+        openWithPages();
         List<SqlEntry> lost = make("INSERT INTO t(b) VALUES ('lost')");
         List<SqlEntry> won = Replicas.build(follower, 9, "INSERT INTO t(b) VALUES ('won')");
 
@@ -111,7 +115,7 @@ class WritableReplicaTest {
 
     @Test
     void followerDetectsDivergenceBeforeCommitting() throws Exception {
-        open(GroupFormat.STATEMENTS);
+        openWithStatements();
         follower.writer().run("DELETE FROM t", List.of(), RowSink.DISCARD);
         List<SqlEntry> round = make("INSERT INTO t(b) VALUES ('second')", "UPDATE t SET b = b || '!'");
 
@@ -122,10 +126,9 @@ class WritableReplicaTest {
         assertThat(follower.position().sequence()).isEqualTo(1);
     }
 
-    @ParameterizedTest
-    @EnumSource(names = {"CHANGED_PAGES", "STATEMENTS"})
-    void deferredConstraintFailsIdenticallyOnAllMembers(GroupFormat format) throws Exception {
-        open(format);
+    @Test
+    void deferredConstraintFailsIdenticallyOnAllMembers() throws Exception {
+        openWithPages();
         commit("CREATE TABLE c(t REFERENCES t DEFERRABLE INITIALLY DEFERRED)");
         List<SqlEntry> wrong = make("INSERT INTO c VALUES (77)");
         assertThat(Objects.requireNonNull(leader.openGroup()).isExclusive()).isTrue();
@@ -139,36 +142,26 @@ class WritableReplicaTest {
         assertThat(TableDump.rows(leader.writer(), "SELECT * FROM c")).containsExactly("77");
     }
 
-    /**
-     * Version 0.2 proposed such groups, as it let clients drop shadow tables and did not flush virtual tables before
-     * the commit.
-     */
+    /** Release 0.2 let clients drop shadow tables, and did not flush virtual tables before the commit. */
     @Test
-    void skipsCommittedGroupWhoseVirtualTableCannotWrite() throws Exception {
-        open(GroupFormat.STATEMENTS);
+    void skipsCommittedStatementsThatSqliteDoesNotCommit() throws Exception {
+        openWithStatements();
         commit("CREATE VIRTUAL TABLE ft USING fts4(x)");
-        OpenCommitGroup drop = Replicas.begin(leader);
-        drop.begin(Replicas.transcript(++seed))
-                .execute(StatementTraits.of(StatementTraits.Role.WRITE, "DROP TABLE ft_segments"), List.of(), NOW, 0);
-        drop.finish();
-        settle(Replicas.seal(leader));
+        commit("DROP TABLE ft_segments");
+
         List<SqlEntry> poisoned = make("INSERT INTO t(b) VALUES ('lost')", "INSERT INTO ft VALUES ('a b')");
+        Replicas.apply(leader, poisoned, 4);
+        Replicas.apply(follower, poisoned, 4);
 
-        SqliteError error = Replicas.apply(leader, poisoned, 4);
-
-        assertThat(Replicas.apply(follower, poisoned, 4)).isNotNull().isEqualTo(error);
         assertThat(follower.position()).isEqualTo(leader.position());
-        List<SqlEntry> next = make("INSERT INTO t(b) VALUES ('second')");
-        Replicas.apply(leader, next, 5);
-        assertThat(Replicas.apply(follower, next, 5)).isNull();
+        Replicas.apply(follower, make("INSERT INTO t(b) VALUES ('second')"), 5);
         assertThat(TableDump.rows(follower.writer(), "SELECT b FROM t ORDER BY a"))
                 .containsExactly("first", "second");
     }
 
-    @ParameterizedTest
-    @EnumSource(names = {"CHANGED_PAGES", "STATEMENTS"})
-    void rollbackOfOneTransactionKeepsOthersInGroup(GroupFormat format) throws Exception {
-        open(format);
+    @Test
+    void rollbackOfOneTransactionKeepsOthersInGroup() throws Exception {
+        openWithPages();
         OpenCommitGroup round = Replicas.begin(leader);
         run(round.begin(Replicas.transcript(1)), "INSERT INTO t(b) VALUES (hex(randomblob(4)))");
         round.finish();
@@ -190,7 +183,7 @@ class WritableReplicaTest {
     /** If the queue never empties, the finished transactions would otherwise wait indefinitely. */
     @Test
     void groupIsFullAfterManyAbandonedTransactions() throws Exception {
-        open(GroupFormat.CHANGED_PAGES);
+        openWithPages();
         OpenCommitGroup round = Replicas.begin(leader);
         round.begin(Replicas.transcript(1));
         round.abandon(); // not counted, because no finished transaction is waiting yet
@@ -206,10 +199,9 @@ class WritableReplicaTest {
         assertEqual();
     }
 
-    @ParameterizedTest
-    @EnumSource(names = {"CHANGED_PAGES", "STATEMENTS"})
-    void replicatesPartialFailureButNotCleanFailure(GroupFormat format) throws Exception {
-        open(format);
+    @Test
+    void replicatesPartialFailureButNotCleanFailure() throws Exception {
+        openWithPages();
         OpenCommitGroup round = Replicas.begin(leader);
         LeaderTransaction failed = round.begin(Replicas.transcript(1));
         assertThatThrownBy(() -> run(failed, "INSERT INTO t(b) VALUES ('x'), ('first')"))
@@ -226,10 +218,9 @@ class WritableReplicaTest {
     }
 
     /** All sessions share the write connection, but each must see only its own {@code last_insert_rowid()}. */
-    @ParameterizedTest
-    @EnumSource(names = {"CHANGED_PAGES", "STATEMENTS"})
-    void lastInsertRowidAndChangesArePerSession(GroupFormat format) throws Exception {
-        open(format);
+    @Test
+    void lastInsertRowidAndChangesArePerSession() throws Exception {
+        openWithPages();
         OpenCommitGroup round = Replicas.begin(leader);
         LeaderTransaction other = round.begin(Replicas.transcript(1));
         run(other, "INSERT INTO t VALUES (50, 'other')");
@@ -248,10 +239,9 @@ class WritableReplicaTest {
         assertThat(TableDump.rows(follower.writer(), "SELECT b FROM t")).containsExactly("first!", "-7 3", "mine");
     }
 
-    @ParameterizedTest
-    @EnumSource(names = {"CHANGED_PAGES", "STATEMENTS"})
-    void interruptedStatementKeepsEarlierWorkOfGroup(GroupFormat format) throws Exception {
-        open(format);
+    @Test
+    void interruptedStatementKeepsEarlierWorkOfGroup() throws Exception {
+        openWithPages();
         OpenCommitGroup round = Replicas.begin(leader);
         run(round.begin(Replicas.transcript(1)), "INSERT INTO t(b) VALUES (hex(randomblob(4)))");
         round.finish();
@@ -275,36 +265,16 @@ class WritableReplicaTest {
     }
 
     @Test
-    void rejectsInsertOfLargestRowid() throws Exception {
-        open(GroupFormat.STATEMENTS);
-        OpenCommitGroup round = Replicas.begin(leader);
-        LeaderTransaction transaction = round.begin(Replicas.transcript(1));
-        run(transaction, "INSERT INTO t(b) VALUES ('kept')");
-        assertThatThrownBy(() -> run(transaction, "INSERT INTO t VALUES (9223372036854775807, 'last')"))
-                .hasMessageStartingWith("inserting the maximum rowid (9223372036854775807) is not supported");
-        round.finish();
-
-        settle(Replicas.seal(leader));
-        assertThat(TableDump.rows(leader.writer(), "SELECT b FROM t")).containsExactly("first", "kept");
-    }
-
-    @Test
-    void rejectsOversizedTransactionAndMissingParameter() throws Exception {
-        open(GroupFormat.STATEMENTS);
+    void rejectsMissingParameter() throws Exception {
+        openWithPages();
         LeaderTransaction transaction = Replicas.begin(leader).begin(Replicas.transcript(1));
-        SqlValue large = SqlValue.of(new byte[(int) StatementRecorder.BYTES_MAX]);
-        assertThatThrownBy(() -> transaction.execute(
-                        leader.writer().traits("INSERT INTO t(b) VALUES (?)"), List.of(large), NOW, 0))
-                .isInstanceOfSatisfying(
-                        SqlFailure.class, e -> assertThat(e.kind()).isEqualTo(SqlFailure.Kind.TOO_LARGE));
         assertThatThrownBy(() -> run(transaction, "INSERT INTO t(b) VALUES (?)"))
                 .hasMessage("wrong number of parameter values: the statement needs 1, but got 0");
     }
 
-    @ParameterizedTest
-    @EnumSource(names = {"CHANGED_PAGES", "STATEMENTS"})
-    void restartDiscardsUncommittedGroupAndKeepsPosition(GroupFormat format) throws Exception {
-        open(format);
+    @Test
+    void restartDiscardsUncommittedGroupAndKeepsPosition() throws Exception {
+        openWithPages();
         make("INSERT INTO t(b) VALUES ('not in the log')");
         CommitGroupPosition position = leader.position();
         leader.close();
@@ -316,7 +286,7 @@ class WritableReplicaTest {
 
     @Test
     void rollbackWithoutSchemaChangeKeepsCachedTraits() throws Exception {
-        open(GroupFormat.CHANGED_PAGES);
+        openWithPages();
         commit("INSERT INTO t(b) VALUES ('after the schema change')");
         StatementTraits known = leader.writer().traits("INSERT INTO t(b) VALUES (1)");
         run(Replicas.begin(leader).begin(Replicas.transcript(++seed)), "INSERT INTO t(b) VALUES (1)");
@@ -326,7 +296,7 @@ class WritableReplicaTest {
 
     @Test
     void rollbackOfSchemaChangeInvalidatesCacheAfterReplays() throws Exception {
-        open(GroupFormat.CHANGED_PAGES);
+        openWithPages();
         OpenCommitGroup round = Replicas.begin(leader);
         run(round.begin(Replicas.transcript(++seed)), "CREATE TABLE brief(a)");
         round.finish();
@@ -342,7 +312,7 @@ class WritableReplicaTest {
     /** SQLite detects a changed schema only by its version number, which both groups raise to the same value. */
     @Test
     void schemaOfLostGroupIsReplacedByOtherLeadersSchemaWithSameVersion() throws Exception {
-        open(GroupFormat.CHANGED_PAGES);
+        openWithPages();
         make("CREATE TABLE u(lost)", "INSERT INTO u VALUES (1)");
         List<SqlEntry> won = Replicas.build(follower, 9, "CREATE TABLE u(a, b DEFAULT 'won')");
 
@@ -355,7 +325,7 @@ class WritableReplicaTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void hiddenCommitIsInvisibleToReadersCopiesAndCrashRecovery(boolean emptyWal) throws Exception {
-        open(GroupFormat.CHANGED_PAGES);
+        openWithPages();
         if (emptyWal) {
             leader.checkpoint();
         }
@@ -394,7 +364,7 @@ class WritableReplicaTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void conversionKeepsCopyOnlyOfDivergedReplica(boolean diverged) throws Exception {
-        open(GroupFormat.STATEMENTS);
+        openWithStatements();
         follower.writer().run("UPDATE t SET b = 'diverged'", List.of(), RowSink.DISCARD);
         if (!diverged) { // the rows are equal again, although the files are not
             follower.writer().run("UPDATE t SET b = 'first'", List.of(), RowSink.DISCARD);
@@ -415,8 +385,8 @@ class WritableReplicaTest {
     /** A deposed leader may have begun the conversion while the next leader's statements were already in the log. */
     @Test
     void lostConversionLeavesDatabaseReplicatedByStatements() throws Exception {
-        open(GroupFormat.STATEMENTS);
-        List<SqlEntry> won = Replicas.build(follower, 9, "INSERT INTO t(b) VALUES ('won')");
+        openWithStatements();
+        List<SqlEntry> won = StatementGroups.build(follower, "INSERT INTO t(b) VALUES ('won')");
         replicatesPages = true;
         make("INSERT INTO t(b) VALUES ('lost')");
         replicatesPages = false;
@@ -449,7 +419,7 @@ class WritableReplicaTest {
     }
 
     private void restoreDifferingReplicas(ConversionPermit.Kind granted) throws Exception {
-        open(GroupFormat.CHANGED_PAGES);
+        openWithPages();
         leader.close();
         follower.close();
         SqlFile.detach(directory.resolve("leader.db"));
@@ -478,7 +448,7 @@ class WritableReplicaTest {
 
     /** Builds and seals a commit group with one transaction on the leader. */
     private List<SqlEntry> make(String... statements) throws Exception {
-        return Replicas.build(leader, ++seed, statements);
+        return replicatesPages ? Replicas.build(leader, ++seed, statements) : StatementGroups.build(leader, statements);
     }
 
     private void commit(String... statements) throws Exception {

@@ -134,15 +134,14 @@ class DataDirectoryTest {
     }
 
     @Test
-    void writesFormat2OnceClusterVersionExceedsFirstRelease() throws Exception {
-        for (boolean beyondFirst : List.of(false, true, true)) {
-            try (DataDirectory opened = DataDirectory.open(temp, NEW_GROUP)) {
-                opened.clusterVersionSet(beyondFirst);
-                assertThat(opened.isFounding()).isFalse();
-            }
-            assertThat(temp.resolve("VERSION")).hasContent(beyondFirst ? "quorlite 2" : "quorlite 1");
-            assertThat(temp.resolve("founding")).doesNotExist();
+    void writesFormat2OnceTheClusterHasAVersion() throws Exception {
+        try (DataDirectory opened = DataDirectory.open(temp, NEW_GROUP)) {
+            assertThat(temp.resolve("VERSION")).hasContent("quorlite 1");
+            opened.clusterVersionSet();
+            assertThat(opened.isFounding()).isFalse();
         }
+        assertThat(temp.resolve("VERSION")).hasContent("quorlite 2");
+        assertThat(temp.resolve("founding")).doesNotExist();
     }
 
     @Test

@@ -24,12 +24,6 @@ public final class ImportStatements {
     /** Like {@link #FINISH}, but replaces a database that need not be empty. A partial restore uses it. */
     public static final String REPLACE = VERB + " REPLACE ?";
 
-    /**
-     * Marks an import that inserted rows instead of a file, for the audit log. An ordinary write, which every release
-     * accepts.
-     */
-    public static final String ROWS_COPIED = "/* quorlite: rows imported */ PRAGMA user_version = 0";
-
     private ImportStatements() {}
 
     public static boolean includes(String sql) {

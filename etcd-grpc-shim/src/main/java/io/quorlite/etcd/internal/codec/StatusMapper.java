@@ -137,8 +137,6 @@ public final class StatusMapper {
                 Status.FAILED_PRECONDITION.withDescription("etcdserver: root user does not exist");
             case ROOT_ROLE_NOT_GRANTED ->
                 Status.FAILED_PRECONDITION.withDescription("etcdserver: root user does not have root role");
-            case NOT_FINALIZED ->
-                Status.FAILED_PRECONDITION.withDescription("etcdserver: not capable: " + denied.getMessage());
             // etcd has no such limits on users and roles, so no client matches on this text.
             case REQUEST_TOO_LARGE ->
                 Status.INVALID_ARGUMENT.withDescription("etcdserver: request is too large: " + denied.getMessage());

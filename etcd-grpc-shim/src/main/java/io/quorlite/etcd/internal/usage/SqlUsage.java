@@ -27,9 +27,7 @@ record SqlUsage(RequestUsage usage, ClientName client) implements SqlObserver {
             @Nullable SessionException failure,
             long nanos) {
         boolean replaces = request.sql().equals(ImportStatements.REPLACE);
-        if (replaces
-                || request.sql().equals(ImportStatements.FINISH)
-                || request.sql().equals(ImportStatements.ROWS_COPIED)) {
+        if (replaces || request.sql().equals(ImportStatements.FINISH)) {
             audit(replaces ? "sql/replace" : "sql/import", new String(database, StandardCharsets.UTF_8), failure);
         }
         boolean logged = usage.slowLog().admits(nanos);

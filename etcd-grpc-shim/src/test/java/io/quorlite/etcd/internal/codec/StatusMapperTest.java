@@ -78,7 +78,6 @@ class StatusMapperTest {
             ROOT_USER_NOT_FOUND    | FAILED_PRECONDITION | root user does not exist
             ROOT_ROLE_NOT_GRANTED  | FAILED_PRECONDITION | root user does not have root role
             REQUEST_TOO_LARGE      | INVALID_ARGUMENT    | request is too large: for the log only
-            NOT_FINALIZED          | FAILED_PRECONDITION | not capable: for the log only
             """)
     void mapsAuthErrorsToEtcdStatuses(AuthException.Kind kind, Status.Code code, String message) {
         Status status = StatusMapper.of(new CompletionException(new AuthException(kind, "for the log only")));

@@ -67,7 +67,7 @@ final class CountingMember implements AutoCloseable {
                     new SimpleForwardingServerCall<Q, R>(call) {
                         @Override
                         public void sendHeaders(Metadata sent) {
-                            super.sendHeaders(role == MemberRole.UNKNOWN ? new Metadata() : sent);
+                            super.sendHeaders(sent);
                         }
 
                         @Override

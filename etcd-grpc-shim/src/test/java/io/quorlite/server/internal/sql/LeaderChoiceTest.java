@@ -2,7 +2,6 @@ package io.quorlite.server.internal.sql;
 
 import static io.quorlite.jdbc.session.internal.grpc.MemberRole.FOLLOWER;
 import static io.quorlite.jdbc.session.internal.grpc.MemberRole.LEADER;
-import static io.quorlite.jdbc.session.internal.grpc.MemberRole.UNKNOWN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.jdbc.session.Condition;
@@ -71,8 +70,6 @@ class LeaderChoiceTest {
         "FOLLOWER FOLLOWER LEADER,   readLevel=session,                 2, 3",
         "FOLLOWER FOLLOWER FOLLOWER, '',                                0, 3",
         "FOLLOWER,                   '',                                0, 1",
-        "UNKNOWN LEADER,             '',                                0, 1",
-        "FOLLOWER UNKNOWN LEADER,    '',                                2, 3",
         "FOLLOWER LEADER,            readLevel=stale,                   0, 1",
         "FOLLOWER LEADER,            readLevel=STALE,                   0, 1",
         "FOLLOWER LEADER,            preferLeader=false,                0, 1",
@@ -116,7 +113,7 @@ class LeaderChoiceTest {
         start(FOLLOWER, (name, create) -> {
             throw new SessionException(Condition.UNREACHABLE, "too many sessions");
         });
-        CountingMember second = start(UNKNOWN);
+        CountingMember second = start(LEADER);
 
         try (Connection connection = connect("")) {
             assertThat(connection.isValid(0)).isTrue();

@@ -37,8 +37,8 @@ final class PartialRestore {
     private static final List<String> ONLY_PARTIAL =
             List.of("--as", "--etcd-prefix", "--no-delete", "--while-terminating", "--undo-dir", "--no-undo");
 
-    private static final List<String> ONLY_WHOLE = List.of(
-            "--bump-revision", "--without-unreachable", "--before-finalize", "--others-running", "--staging-copy");
+    private static final List<String> ONLY_WHOLE =
+            List.of("--bump-revision", "--without-unreachable", "--others-running", "--staging-copy");
 
     @Option(
             names = "--prefix",

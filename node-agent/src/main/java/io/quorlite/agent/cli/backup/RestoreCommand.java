@@ -73,12 +73,6 @@ public final class RestoreCommand extends AgentCommand {
     boolean withoutUnreachable;
 
     @Option(
-            names = "--before-finalize",
-            description =
-                    "Restore a running cluster whose upgrade from 0.1 is not finalized. The cluster cannot roll back afterwards.")
-    boolean beforeFinalize;
-
-    @Option(
             names = "--others-running",
             description =
                     "Restore a stopped or fresh node although members of its cluster, or of the backup's, still run. They continue as the old cluster.")
@@ -86,7 +80,7 @@ public final class RestoreCommand extends AgentCommand {
 
     @Option(
             names = "--force",
-            description = "Apply --other-cluster, --without-unreachable, --before-finalize, --others-running and"
+            description = "Apply --other-cluster, --without-unreachable, --others-running and"
                     + " --while-terminating. A restore that would make a node crash is always refused.")
     boolean force;
 
@@ -326,12 +320,7 @@ public final class RestoreCommand extends AgentCommand {
         return new ClusterRestore(this, source, decrypted)
                 .run(
                         dryRun,
-                        new RestoreOptions(
-                                force || otherCluster,
-                                force || withoutUnreachable,
-                                force || beforeFinalize,
-                                bump(),
-                                revertUsers));
+                        new RestoreOptions(force || otherCluster, force || withoutUnreachable, bump(), revertUsers));
     }
 
     private Map<SettingKey, String> given(DataFolder folder) {

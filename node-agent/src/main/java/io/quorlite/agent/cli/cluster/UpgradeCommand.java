@@ -85,7 +85,7 @@ public final class UpgradeCommand extends AgentCommand {
         if (global.output.isMachine()) {
             Result result = new Result(
                     upgradeStatus.state(),
-                    status.clusterVersion() == null ? "0.1" : status.clusterVersion(),
+                    status.clusterRelease().toString(),
                     Version.current(),
                     status.members().stream()
                             .map(member -> new NodeVersion(member.name(), version(member)))
@@ -237,7 +237,6 @@ public final class UpgradeCommand extends AgentCommand {
             }
             if (upgradeStatus.state() == UpgradeStatus.State.TO_FINALIZE) {
                 if (!global.output.isMachine() && global.output != OutputForm.QUIET) {
-                    UpgradeStatus.sqlNotice(status).ifPresent(out()::println);
                     out().flush();
                 }
                 Confirmation.ask(

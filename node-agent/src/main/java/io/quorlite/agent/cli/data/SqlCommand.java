@@ -20,9 +20,7 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -104,19 +102,6 @@ public final class SqlCommand extends AgentCommand {
 
     @Mixin
     final BackupSource backupSource = new BackupSource();
-
-    /**
-     * Makes {@code sql token} open the database named "token", as in release 0.2, unless {@code token} is followed by
-     * one of its subcommands or by a help option.
-     */
-    public static void allowDatabaseNamedToken(CommandLine root, List<String> words) {
-        int next = words.indexOf("token") + 1;
-        if (next > 0 && (next == words.size() || !words.get(next).matches("create|list|revoke|-h|--help|--help-all"))) {
-            Objects.requireNonNull(root.getSubcommands().get("sql"))
-                    .getCommandSpec()
-                    .removeSubcommand("token");
-        }
-    }
 
     @Override
     public ExitCode execute() throws Exception {

@@ -7,9 +7,7 @@ import io.quorlite.agent.cli.common.StatusTable;
 import io.quorlite.agent.node.lifecycle.JoiningNode;
 import io.quorlite.agent.node.lifecycle.OldData;
 import io.quorlite.agent.support.progress.ExitHook;
-import io.quorlite.internal.membership.Feature;
 import io.quorlite.internal.support.Suggestion;
-import io.quorlite.members.Release;
 import io.quorlite.node.internal.admin.api.ClusterStatus;
 import io.quorlite.node.internal.admin.api.ClusterStatus.Warning;
 import io.quorlite.node.internal.admin.api.MemberStatus;
@@ -152,7 +150,6 @@ public final class JoinCommand extends AgentCommand {
         Duration limit = timeout(LIMIT);
         long deadlineNanos = startNanos + limit.toNanos();
         Optional<JoinAdmission> admission = JoinAdmission.obtain(staging, setup, parsed, limit, progress);
-        admission.ifPresent(granted -> warnIfArbitersAreUnsupported(setup, granted));
         if (replaces) {
             Path aside = OldData.replace(folder, staging);
             progress.done("old data moved", "to " + aside);
@@ -196,15 +193,6 @@ public final class JoinCommand extends AgentCommand {
                             + Suggestion.on("a member", "add-node"));
         }
         return given;
-    }
-
-    private void warnIfArbitersAreUnsupported(NodeSetup setup, JoinAdmission grant) {
-        if (setup.node().arbiter()
-                && !Feature.LEADER_PLACEMENT.isIn(Release.of(grant.version()).orElse(Release.THIS))) {
-            err().println("WARNING: the leader runs version " + grant.version() + ", which has no arbiters. "
-                    + setup.name()
-                    + " is an ordinary member until you upgrade every node and run: " + suggest("upgrade finalize"));
-        }
     }
 
     /** Tells the user that Ctrl-C has ended only the command, and that the node continues to join. */

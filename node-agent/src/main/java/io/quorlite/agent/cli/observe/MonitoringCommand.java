@@ -10,11 +10,9 @@ import io.quorlite.agent.cli.common.ProgressLines;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.observe.monitoring.ExportedFile;
 import io.quorlite.agent.observe.monitoring.ScrapeConfiguration;
-import io.quorlite.internal.membership.Feature;
 import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.internal.support.Suggestion;
 import io.quorlite.jdbc.session.internal.Pem;
-import io.quorlite.members.Release;
 import io.quorlite.node.internal.admin.api.ClusterStatus;
 import io.quorlite.node.internal.admin.api.MemberStatus;
 import io.quorlite.node.internal.admin.client.AdminClient;
@@ -89,7 +87,7 @@ public final class MonitoringCommand extends GroupCommand {
             for (ExportedFile file : files) {
                 written.add(file.write(target));
             }
-            say(scrape, written, certificate, older(status));
+            say(scrape, written, certificate);
             return ExitCode.OK;
         }
 
@@ -119,23 +117,13 @@ public final class MonitoringCommand extends GroupCommand {
             }
         }
 
-        /** Returns the names of the nodes that would reject a metrics-only certificate. */
-        private static List<String> older(ClusterStatus status) {
-            return status.members().stream()
-                    .filter(member -> Release.of(String.valueOf(member.version()))
-                            .filter(release -> !Feature.METRICS_ONLY_CERTIFICATES.isIn(release))
-                            .isPresent())
-                    .map(MemberStatus::name)
-                    .toList();
-        }
-
         /**
-         * Chooses Prometheus's TLS files: those in {@code own}, unless a node is too old for metrics-only certificates
-         * or {@code --cert} is given without {@code --endpoint}. In the latter case this command does not need
-         * {@code --cert}, so the option is meant for Prometheus.
+         * Chooses Prometheus's TLS files: those in {@code own}, unless {@code --cert} is given without
+         * {@code --endpoint}. In that case this command does not need {@code --cert}, so the option is meant for
+         * Prometheus.
          */
-        private ScrapeConfiguration.Tls tls(ClusterStatus status, ExternalDirectory own) {
-            if (older(status).isEmpty() && (global.certificate == null || global.endpoint != null)) {
+        private ScrapeConfiguration.Tls tls(ExternalDirectory own) {
+            if (global.certificate == null || global.endpoint != null) {
                 return new ScrapeConfiguration.Tls(own.caFile(), own.certificateFile(), own.keyFile(), true);
             }
             ClientCertificate.Files given = ClientCertificate.files(global, folder());
@@ -169,7 +157,7 @@ public final class MonitoringCommand extends GroupCommand {
             return new ScrapeConfiguration(
                     cluster == null ? LeafIdentity.shortId(status.clusterId()) : cluster,
                     targets,
-                    secured ? tls(status, own) : null);
+                    secured ? tls(own) : null);
         }
 
         /**
@@ -189,8 +177,7 @@ public final class MonitoringCommand extends GroupCommand {
 
         record Result(String job, List<String> files) {}
 
-        private void say(
-                ScrapeConfiguration scrape, List<Path> written, @Nullable Outcome certificate, List<String> older) {
+        private void say(ScrapeConfiguration scrape, List<Path> written, @Nullable Outcome certificate) {
             if (global.output.isMachine()) {
                 printResult(
                         "Monitoring",
@@ -221,10 +208,6 @@ public final class MonitoringCommand extends GroupCommand {
             if (scrape.tls() != null) {
                 out().println("The Prometheus user must be able to read "
                         + scrape.tls().key() + ". " + scrape.tls().access());
-                if (!older.isEmpty()) {
-                    out().println("For a metrics-only key, export again after upgrading " + String.join(", ", older)
-                            + ".");
-                }
             } else {
                 out().println(
                                 "These nodes run without TLS and expose only the etcd-compatible metrics, so rules and"

@@ -79,7 +79,7 @@ public final class NodeUpgrade {
         NodeBinary target = host.thisBinary(running);
         String self = cluster.self();
         if (!running.isSameAs(target)) {
-            Requirements.requireCompatible(Readiness.version(cluster.status()), running, target);
+            Requirements.requireCompatible(cluster.status().clusterRelease(), running, target);
             Requirements.requireSeparateInstall(running, target);
             Requirements.requireUsable(running, folder); // the current version must stay usable for a rollback
             change(self, UpgradeState.to(running, target));
@@ -111,7 +111,7 @@ public final class NodeUpgrade {
             return new Done(self, change.to().version(), running().version());
         }
         NodeBinary running = running();
-        Release version = Readiness.version(cluster.status());
+        Release version = cluster.status().clusterRelease();
         UpgradeState completed = file.read()
                 .filter(change -> change.step() == UpgradeState.Step.DONE && !change.goesBack())
                 .filter(change -> running.isSameAs(change.to()))

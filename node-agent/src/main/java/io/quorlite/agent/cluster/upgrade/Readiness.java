@@ -59,14 +59,6 @@ final class Readiness {
                         .anyMatch(release -> release.compareTo(own.get()) < 0);
     }
 
-    /**
-     * Returns the cluster version, which all members support. If the status has none, returns the first release (0.1),
-     * whose nodes do not report a cluster version.
-     */
-    static Release version(ClusterStatus status) {
-        return release(status.clusterVersion()).orElse(Release.FIRST);
-    }
-
     static Optional<Release> release(@Nullable String version) {
         return version == null ? Optional.empty() : Release.of(version);
     }

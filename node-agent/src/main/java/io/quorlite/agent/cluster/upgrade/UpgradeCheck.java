@@ -124,7 +124,7 @@ public final class UpgradeCheck {
         String all = status.members().stream()
                 .map(member -> member.name() + " " + (member.version() == null ? "unknown" : member.version()))
                 .collect(Collectors.joining(", "));
-        Release cluster = Readiness.version(status);
+        Release cluster = status.clusterRelease();
         String obstacle =
                 Release.of(program).map(release -> release.obstacle(cluster)).orElse(null);
         return obstacle == null

@@ -24,8 +24,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Coordinates this node's upgrade with the rest of the cluster, so that only one node restarts at a time. Sends all
- * requests to the local node, and only requests that version 0.1 supports, because that node may still run 0.1. Methods
- * block.
+ * requests to the local node, which may still run the previous release. Methods block.
  */
 final class UpgradeCoordinator {
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(15);
@@ -237,7 +236,7 @@ final class UpgradeCoordinator {
             Optional<String> successor = status.members().stream()
                     .filter(member -> member.isVoter() && member.isHealthy() && !member.leader() && !member.isArbiter())
                     .max(Comparator.comparing((MemberStatus member) ->
-                                    Readiness.release(member.version()).orElse(Release.FIRST))
+                                    Readiness.release(member.version()).orElse(Release.FLOOR))
                             .thenComparing(MemberStatus::isPreferred))
                     .map(MemberStatus::name);
             if (self.equals(status.leader()) && successor.isPresent()) {

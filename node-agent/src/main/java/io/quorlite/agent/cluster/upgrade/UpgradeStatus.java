@@ -1,13 +1,8 @@
 package io.quorlite.agent.cluster.upgrade;
 
-import io.quorlite.internal.membership.Feature;
 import io.quorlite.members.Release;
 import io.quorlite.node.internal.admin.api.ClusterStatus;
-import io.quorlite.node.internal.admin.api.DatabaseSummary;
 import io.quorlite.node.internal.admin.api.MemberStatus;
-import io.quorlite.node.internal.host.config.Sizes;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -40,7 +35,7 @@ public record UpgradeStatus(State state, String text, String next) {
      * @param binaryVersion the version of the binary that runs the command
      */
     public static UpgradeStatus of(ClusterStatus status, String binaryVersion) {
-        Release cluster = Readiness.version(status);
+        Release cluster = status.clusterRelease();
         Release newest = status.members().stream()
                 .map(member -> Readiness.release(member.version()))
                 .flatMap(Optional::stream)
@@ -77,31 +72,10 @@ public record UpgradeStatus(State state, String text, String next) {
         return new UpgradeStatus(State.DONE, "All nodes run version " + goal + ". There is nothing to do.", "");
     }
 
-    /**
-     * Returns a notice of what finalization means for the cluster's SQL databases, or nothing if it does not affect
-     * them.
-     */
-    public static Optional<String> sqlNotice(ClusterStatus status) {
-        List<DatabaseSummary> databases = status.databases();
-        if (databases == null || databases.isEmpty() || Feature.PAGE_REPLICATION.isIn(Readiness.version(status))) {
-            return Optional.empty();
-        }
-        DatabaseSummary largest = Collections.max(databases, Comparator.comparingLong(DatabaseSummary::sizeBytes));
-        return Optional.of(
-                "After finalization, the first write to each SQL database replicates that whole database once, and its other writes wait meanwhile. The largest is "
-                        + largest.name() + " (" + Sizes.format(largest.sizeBytes()) + ").");
-    }
-
-    /**
-     * Returns whether {@code version} is older than {@code goal}. A null version counts as the first release (0.1),
-     * whose nodes may not report a version. Returns false if {@code version} is not a version number, as in an
-     * unreleased build.
-     */
+    /** Returns whether a member's version is older than {@code goal}, or has not been reported yet. */
     private static boolean isBehind(@Nullable String version, Release goal) {
-        return version == null
-                ? Release.FIRST.compareTo(goal) < 0
-                : Readiness.release(version)
-                        .filter(release -> release.compareTo(goal) < 0)
-                        .isPresent();
+        return Readiness.release(version)
+                .map(release -> release.compareTo(goal) < 0)
+                .orElse(version == null && Release.FLOOR.compareTo(goal) < 0);
     }
 }

@@ -3,7 +3,6 @@ package io.quorlite.agent.data.migration;
 import io.quorlite.agent.support.progress.ExitHook;
 import io.quorlite.datastore.IndexMemory;
 import io.quorlite.internal.backup.BackupFiles;
-import io.quorlite.internal.membership.Feature;
 import io.quorlite.internal.memory.HeapLimits;
 import io.quorlite.node.internal.admin.client.AdminClient;
 import io.quorlite.node.internal.admin.routes.RevisionRoute;
@@ -16,7 +15,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
-import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -99,10 +97,8 @@ public final class CopySteps {
             var unused = raiseRevisionAbove(node, contents.revision());
         }
         KeyComparison comparison = copyAndCompare(contents);
-        raiseRevisionAbove(node, comparison.revision()).ifPresent(revision -> {
-            targetRevision = revision;
-            lines.done("revision", revision + ", above the source's, so running clients relist");
-        });
+        targetRevision = raiseRevisionAbove(node, comparison.revision());
+        lines.done("revision", targetRevision + ", above the source's, so running clients relist");
         return result(contents, comparison);
     }
 
@@ -133,17 +129,12 @@ public final class CopySteps {
 
     /**
      * Raises the cluster's revision far above the source's, and compacts the history. The margin is needed because, if
-     * the source is a file, clients may have seen later revisions. Returns the new revision, or empty if the cluster
-     * has not finalized an upgrade to 0.4.
+     * the source is a file, clients may have seen later revisions. Returns the new revision.
      */
-    private static OptionalLong raiseRevisionAbove(AdminClient node, long sourceRevision) {
+    private static long raiseRevisionAbove(AdminClient node, long sourceRevision) {
 
-        if (!Feature.RAISED_REVISIONS.isIn(node.clusterStatus(CALL).clusterRelease())) {
-            return OptionalLong.empty();
-        }
         Raised wanted = new Raised(sourceRevision + BackupFiles.REVISIONS_SKIPPED);
-        return OptionalLong.of(
-                node.post(RevisionRoute.PATH, wanted, Raised.class, CALL).revision());
+        return node.post(RevisionRoute.PATH, wanted, Raised.class, CALL).revision();
     }
 
     /**

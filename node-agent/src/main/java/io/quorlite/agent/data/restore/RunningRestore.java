@@ -64,7 +64,7 @@ public final class RunningRestore implements RecoverySequence.Way {
     private final UnaryOperator<Duration> timeouts;
     private final ProgressListener progress;
     private @Nullable RestorePlan plan;
-    private @Nullable Inventory current; // null from a node of release 0.4
+    private @Nullable Inventory current; // null before the preview
     private List<Inventory.Item> added = List.of();
     private Recovery.@Nullable Replacement replacement; // null if the cluster stays in its timeline
     private final List<String> accessChanges = new ArrayList<>();
@@ -101,24 +101,23 @@ public final class RunningRestore implements RecoverySequence.Way {
                 && status.leads()
                 && status.progress().stream().allMatch(member -> member.id().equals(status.id()));
         RestoredPolicy.Current policy = RestoredPolicy.request(node, timeout);
-        current = policy == null ? null : policy.inventory();
-        boolean knowsTokens = compareAccess(policy == null ? null : policy.access());
+        Inventory inventory = policy.inventory();
+        current = inventory;
+        boolean knowsTokens = compareAccess(policy.access());
         Inventory backup = Inventory.ofBackup(file);
-        if (current != null) {
-            ContinuousStatus own =
-                    source == null ? null : node.clusterStatus(timeout).continuousBackup();
-            if (source != null && own != null && own.target().equals(source.target())) {
-                // the etcd command gives a recreated cluster its former ID, but such a cluster has no timeline
-                recreated = !node.nodeStatus(timeout)
-                        .clusterId()
-                        .equals(source.replacement().clusters().get(own.timeline()));
-                boolean chosen = source.replacement().named() || source.result().timeline() > own.timeline();
-                replacement = recreated || (own.fork() != null && chosen) ? source.replacement() : null;
-            }
-            added = !plan().sameCluster() || replacement != null
-                    ? backup.missingIn(current, replacement != null, !knowsTokens)
-                    : List.of();
+        ContinuousStatus own =
+                source == null ? null : node.clusterStatus(timeout).continuousBackup();
+        if (source != null && own != null && own.target().equals(source.target())) {
+            // the etcd command gives a recreated cluster its former ID, but such a cluster has no timeline
+            recreated = !node.nodeStatus(timeout)
+                    .clusterId()
+                    .equals(source.replacement().clusters().get(own.timeline()));
+            boolean chosen = source.replacement().named() || source.result().timeline() > own.timeline();
+            replacement = recreated || (own.fork() != null && chosen) ? source.replacement() : null;
         }
+        added = !plan().sameCluster() || replacement != null
+                ? backup.missingIn(inventory, replacement != null, !knowsTokens)
+                : List.of();
         return backup;
     }
 
@@ -158,11 +157,7 @@ public final class RunningRestore implements RecoverySequence.Way {
     private void requireAuthenticationStays() throws IOException {
         StoreContents own = plan().current();
         StoreContents backup = StoreContents.of(file);
-        if (own != null
-                && own.authEnabled()
-                && backup.authRecorded()
-                && !backup.authEnabled()
-                && !options.revertUsers()) {
+        if (own.authEnabled() && backup.authRecorded() && !backup.authEnabled() && !options.revertUsers()) {
             throw new AgentException(
                     ExitCode.REFUSED_UNSAFE,
                     "RESTORE_REFUSED",
@@ -184,7 +179,7 @@ public final class RunningRestore implements RecoverySequence.Way {
     public boolean keeps(Inventory.Item item) {
         boolean ofNodes = item instanceof Inventory.Kind
                 || (item instanceof Inventory.Value value && !value.node().isEmpty());
-        return (!isOfOtherCluster() && (ofNodes || current == null))
+        return (!isOfOtherCluster() && ofNodes)
                 || added.contains(item)
                 || (current != null
                         && !(item instanceof Inventory.Kind)
@@ -209,9 +204,6 @@ public final class RunningRestore implements RecoverySequence.Way {
     /** Returns the sentences that describe the effects on authentication, users, SQL databases, policy and settings. */
     public List<String> changes() throws IOException {
         StoreContents contents = plan().current();
-        if (contents == null) {
-            return List.of("The node runs release 0.2 and cannot list the changes to users and SQL databases.");
-        }
         StoreContents backup = StoreContents.of(file);
         List<String> changes = new ArrayList<>(
                 keepsUsers && backup.authRecorded()
@@ -233,11 +225,6 @@ public final class RunningRestore implements RecoverySequence.Way {
     }
 
     private void require(RestorePlan plan) {
-        if (plan.current() == null && options.bumpRevision() > 0) {
-            throw new AgentException(
-                    ExitCode.USAGE,
-                    "--bump-revision: the node runs release 0.2, which would ignore it; upgrade the node first");
-        }
         if (!plan.obstacles().isEmpty()) {
             throw new AgentException(
                     ExitCode.NO_SPACE, "NO_SPACE", "Refused: " + String.join("; ", plan.obstacles()) + ".", "");

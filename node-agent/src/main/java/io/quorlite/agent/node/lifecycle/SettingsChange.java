@@ -1,8 +1,6 @@
 package io.quorlite.agent.node.lifecycle;
 
-import io.quorlite.internal.membership.Feature;
 import io.quorlite.internal.support.Suggestion;
-import io.quorlite.members.Release;
 import io.quorlite.node.internal.admin.client.AdminClient;
 import io.quorlite.node.internal.admin.routes.AdminRoutes;
 import io.quorlite.node.internal.admin.routes.ContinuousBackupRoutes;
@@ -45,9 +43,6 @@ public record SettingsChange(DataFolder folder, Path file, AdminClient node, Dur
         Map<SettingKey, String> complete = withGroups(wanted, own);
         NodeSettings.of(own.withAssigned(complete), folder.root(), "", "");
         boolean runs = DirectoryHolder.hasNode(folder);
-        if (runs && wanted.containsKey(SettingKey.ROLE)) {
-            requireArbitersSupported();
-        }
         ConfigFiles.set(file, complete);
         Map<SettingKey, String> states = runs ? running(wanted) : stopped(wanted);
         for (SettingKey key : List.of(
@@ -81,22 +76,6 @@ public record SettingsChange(DataFolder folder, Path file, AdminClient node, Dur
                 .filter(key -> !effective.text(key).equals(own.text(key)))
                 .forEach(key -> complete.putIfAbsent(key, effective.text(key)));
         return complete;
-    }
-
-    /**
-     * Throws unless the cluster version is at least 0.4. The role setting must not be written to the configuration file
-     * earlier, because release 0.3 does not start with an unknown key.
-     */
-    private void requireArbitersSupported() {
-        Release cluster = node.clusterStatus(timeout).clusterRelease();
-        if (!Feature.LEADER_PLACEMENT.isIn(cluster)) {
-            throw new AgentException(
-                    ExitCode.VERSION_SKEW,
-                    "VERSION_SKEW",
-                    SettingKey.ROLE.path() + " needs cluster version 0.4, but the cluster has " + cluster
-                            + ". Nothing was changed.",
-                    "Upgrade every node, then run: node-agent upgrade finalize");
-        }
     }
 
     private static Map<SettingKey, String> stopped(Map<SettingKey, String> wanted) {

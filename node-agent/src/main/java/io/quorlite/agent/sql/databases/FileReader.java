@@ -65,10 +65,7 @@ final class FileReader {
         try (Connection original = reader(source)) {
             pages = pages(original);
         }
-        SQLiteConfig config = new SQLiteConfig();
-        config.setJournalMode(SQLiteConfig.JournalMode.OFF);
-        config.setSynchronous(SQLiteConfig.SynchronousMode.OFF);
-        SQLiteConnection copy = (SQLiteConnection) config.createConnection("jdbc:sqlite:" + uri(target, "mode=rw"));
+        SQLiteConnection copy = openCopy(target);
         boolean succeeded = false;
         try {
             int code = copy.getDatabase()
@@ -95,6 +92,14 @@ final class FileReader {
                 copy.close();
             }
         }
+    }
+
+    /** Opens a temporary file, which needs neither a journal nor syncs. */
+    static SQLiteConnection openCopy(Path file) throws SQLException {
+        SQLiteConfig config = new SQLiteConfig();
+        config.setJournalMode(SQLiteConfig.JournalMode.OFF);
+        config.setSynchronous(SQLiteConfig.SynchronousMode.OFF);
+        return (SQLiteConnection) config.createConnection("jdbc:sqlite:" + uri(file, "mode=rw"));
     }
 
     private static long pages(Connection connection) throws SQLException {

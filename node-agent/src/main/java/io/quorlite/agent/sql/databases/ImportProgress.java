@@ -19,11 +19,6 @@ public record ImportProgress(ProgressListener lines) implements Transfer.Progres
     }
 
     @Override
-    public void copied(String table, long rows) {
-        lines.inProgress("copy", String.format(Locale.ROOT, "copying %s: %,d rows", table, rows), rows, 0);
-    }
-
-    @Override
     public void compared(String table, long rows) {
         lines.inProgress("compare", String.format(Locale.ROOT, "comparing %s: %,d rows", table, rows), rows, 0);
     }

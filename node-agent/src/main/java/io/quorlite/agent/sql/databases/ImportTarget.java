@@ -16,8 +16,6 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.List;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -33,12 +31,6 @@ final class ImportTarget implements AutoCloseable {
 
     private static final long PAUSE_MILLIS = 200;
     private static final String OUTCOME_UNKNOWN = "08007";
-
-    /**
-     * The SQLStates that mean the cluster does not support file uploads: a syntax error from a release 0.2 node, and a
-     * rejection from a cluster whose upgrade is not finalized.
-     */
-    private static final Set<String> NO_UPLOAD = Set.of("42000", "0A500");
 
     /**
      * The size of an upload chunk. A chunk fits into a gRPC message even if the node has the lowest
@@ -65,76 +57,6 @@ final class ImportTarget implements AutoCloseable {
         void run(Connection connection) throws SQLException;
     }
 
-    /**
-     * Executes a statement, retrying after transient errors. The statement must be idempotent, or be a CREATE, whose
-     * "already exists" error on a retry shows that an earlier attempt committed.
-     */
-    void execute(String sql) throws SQLException {
-        run(sql, "already exists");
-    }
-
-    /**
-     * Executes a script that moves rows out of staging tables and then drops those tables, retrying after transient
-     * errors. A "no such table" error on a retry shows that an earlier attempt committed.
-     */
-    void executeAndDropSources(String sql) throws SQLException {
-        run(sql, "no such table");
-    }
-
-    private void run(String sql, String alreadyCommitted) throws SQLException {
-        withRetries(
-                target -> {
-                    try (Statement statement = target.createStatement()) {
-                        statement.execute(sql);
-                    }
-                },
-                failure -> String.valueOf(failure.getMessage()).contains(alreadyCommitted));
-    }
-
-    /**
-     * Inserts a batch of rows, retrying after transient errors. Each row must have a unique key, so that a constraint
-     * violation on a retry shows that an earlier attempt committed.
-     */
-    void insert(String sql, List<@Nullable Object[]> rows) throws SQLException {
-        withRetries(
-                target -> {
-                    try (PreparedStatement insert = target.prepareStatement(sql)) {
-                        for (@Nullable Object[] row : rows) {
-                            for (int i = 0; i < row.length; i++) {
-                                insert.setObject(i + 1, row[i]);
-                            }
-                            insert.addBatch();
-                        }
-                        insert.executeBatch();
-                    }
-                },
-                failure -> String.valueOf(failure.getSQLState()).startsWith("23"));
-    }
-
-    /**
-     * Runs a statement on the leader and rolls it back. Returns the statement's error message, or null if it succeeded.
-     */
-    @Nullable String errorOf(String sql) throws SQLException {
-        try {
-            withRetries(
-                    target -> {
-                        target.setAutoCommit(false);
-                        try (Statement statement = target.createStatement()) {
-                            statement.execute(sql);
-                        } finally {
-                            close(); // rolls back
-                        }
-                    },
-                    failure -> false);
-            return null;
-        } catch (SQLException e) {
-            if (isTransient(e) || isSuspect(e)) {
-                throw e;
-            }
-            return e.getMessage();
-        }
-    }
-
     private static boolean isTransient(SQLException failure) {
         String state = String.valueOf(failure.getSQLState());
         return state.startsWith("08") || state.startsWith("40");
@@ -143,19 +65,6 @@ final class ImportTarget implements AutoCloseable {
     /** Returns whether a retry could crash or hang another member. */
     private static boolean isSuspect(SQLException failure) {
         return String.valueOf(failure.getMessage()).contains(RequestEffects.SUSPICION);
-    }
-
-    /** Returns whether the cluster can import a SQLite file by an upload of its raw pages, rather than row by row. */
-    boolean acceptsPages() throws SQLException {
-        try {
-            withRetries(target -> append(target, 0, new byte[0]), failure -> false);
-            return true;
-        } catch (SQLException e) {
-            if (NO_UPLOAD.contains(String.valueOf(e.getSQLState()))) {
-                return false;
-            }
-            throw e;
-        }
     }
 
     /**

@@ -9,26 +9,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * A table in the SQLite file that {@code sql import} reads.
  *
- * @param sql the table's CREATE statement
  * @param columns the writable columns; generated columns are excluded
  * @param rowid the name by which SQL can select the implicit rowid, such as {@code _rowid_}; null if the table has no
  *     rowid or an INTEGER PRIMARY KEY column is its alias
  * @param scan the clause that makes SQLite read the table's own b-tree, and not an index
- * @param references the tables that this table's foreign keys reference
- * @param virtual whether this is a virtual table
- * @param index whether this is an external-content or contentless full-text table, which stores no rows
- * @param contentless whether this is a full-text table whose text is stored nowhere, so that it cannot be rebuilt
  */
 record SourceTable(
-        String name,
-        String sql,
-        List<String> columns,
-        @Nullable String rowid,
-        String scan,
-        List<String> references,
-        boolean virtual,
-        boolean index,
-        boolean contentless) {
+        String name, List<String> columns, @Nullable String rowid, String scan) {
     /**
      * Returns the names of the columns that the import copies, in order, starting with the implicit rowid if there is
      * one.
@@ -60,13 +47,8 @@ record SourceTable(
         return value.equals(rowid) ? value : Names.quoted(value);
     }
 
-    /** Returns the start of an INSERT statement, up to and including the column list. */
-    String insert() {
-        return "INSERT INTO " + Names.quoted(name) + " (" + list() + ") ";
-    }
-
     String insertRow() {
-        return insert() + "VALUES ("
+        return "INSERT INTO " + Names.quoted(name) + " (" + list() + ") VALUES ("
                 + Stream.generate(() -> "?").limit(values().size()).collect(Collectors.joining(", ")) + ")";
     }
 }

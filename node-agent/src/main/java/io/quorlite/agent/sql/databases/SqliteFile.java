@@ -3,7 +3,6 @@ package io.quorlite.agent.sql.databases;
 import io.quorlite.agent.sql.shell.Names;
 import io.quorlite.agent.sql.shell.SqlErrors;
 import io.quorlite.internal.sql.common.SqliteError;
-import io.quorlite.internal.sql.statement.DatabaseDates;
 import io.quorlite.internal.sql.statement.DatabaseForeignKeys;
 import io.quorlite.internal.sql.statement.ReservedNames;
 import io.quorlite.node.internal.host.config.TemporaryDirectory;
@@ -21,11 +20,9 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.LongPredicate;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -45,11 +42,8 @@ public final class SqliteFile implements AutoCloseable {
      */
     private static final String INTERNAL_TABLE = "_quorlite";
 
-    /**
-     * Matches the {@code content=} option of a full-text search table, which names the indexed table. An empty name
-     * means a contentless table.
-     */
-    private static final Pattern CONTENT = Pattern.compile(",\\s*content\\s*=\\s*(?:'([^']*)'|\"([^\"]*)\"|(\\w+))");
+    /** Matches the {@code content=} option of a full-text table, which then stores no rows. */
+    private static final Pattern CONTENT = Pattern.compile(",\\s*content\\s*=");
 
     private static final String SALVAGE =
             "If the file is a copy, copy its -wal file too. To salvage the readable data, run: sqlite3 FILE .recover";
@@ -58,16 +52,8 @@ public final class SqliteFile implements AutoCloseable {
     private final Path temp;
     private final LongPredicate hasTempSpace;
     private final TemporaryDirectory directory;
-    private final Connection connection;
-    private boolean hasCustomCollation;
-
-    /**
-     * The file's tables, and the CREATE statements of its other objects.
-     *
-     * @param others the triggers and views, in the order in which they must be created
-     * @param opaque the virtual tables that need an extension; {@code tables} has their shadow tables instead
-     */
-    record Schema(List<SourceTable> tables, List<String> indexes, List<String> others, List<String> opaque) {}
+    private Connection connection;
+    private Path copy;
 
     private SqliteFile(Path file, Path temp, LongPredicate hasTempSpace) throws SQLException, IOException {
         this.file = file;
@@ -75,7 +61,8 @@ public final class SqliteFile implements AutoCloseable {
         this.hasTempSpace = hasTempSpace;
         this.directory = TemporaryDirectory.in(temp);
         try {
-            this.connection = FileReader.copy(file, newCopy(FileReader.copyBytes(file)));
+            this.copy = newCopy(FileReader.copyBytes(file));
+            this.connection = FileReader.copy(file, copy);
         } catch (SQLException | IOException | RuntimeException e) {
             deleteCopies();
             throw e;
@@ -99,7 +86,8 @@ public final class SqliteFile implements AutoCloseable {
         try {
             opened = new SqliteFile(file, temp, hasTempSpace);
             opened.requireIntact();
-            opened.declareCollations();
+            opened.declareCollations(opened.connection);
+            opened.convertToUtf8();
             verified = true;
             return opened;
         } catch (SQLException | IOException e) {
@@ -159,14 +147,16 @@ public final class SqliteFile implements AutoCloseable {
         }
     }
 
-    /** Declares the schema's collations, without which SQLite does not open a b-tree. A scan never calls them. */
-    private void declareCollations() throws SQLException {
+    /**
+     * Declares the schema's collations, without which SQLite does not open a b-tree. The leader rebuilds the indexes
+     * that they sort differently.
+     */
+    private void declareCollations(Connection target) throws SQLException {
         for (String name : rows(
                 "SELECT * FROM (SELECT name FROM pragma_collation_list UNION SELECT coll FROM sqlite_schema tree,"
                         + " pragma_index_xinfo(tree.name) WHERE rootpage > 0) WHERE upper(name) NOT IN ('BINARY', 'NOCASE', 'RTRIM')",
                 row -> row.getString(1))) {
-            hasCustomCollation = true;
-            Collation.create(connection, name, new Collation() {
+            Collation.create(target, name, new Collation() {
                 @Override
                 protected int xCompare(String left, String right) {
                     return left.compareTo(right);
@@ -184,25 +174,35 @@ public final class SqliteFile implements AutoCloseable {
         }
     }
 
-    boolean hasUtcDates() throws SQLException {
-        return DatabaseDates.Form.UTC.word().equals(text(DatabaseDates.QUERY));
-    }
-
-    boolean enforcesForeignKeys() throws SQLException {
-        return number(DatabaseForeignKeys.IS_ON) == 1;
-    }
-
-    /**
-     * Returns false if a foreign key may depend on the node's collations, or through a virtual column on its functions.
-     */
-    boolean canCheckForeignKeys() throws SQLException {
-        String virtualColumns = "SELECT count(*) FROM sqlite_schema tree, pragma_table_xinfo(tree.name)"
-                + " WHERE rootpage > 0 AND hidden = 2";
-        return !hasCustomCollation && number(virtualColumns) == 0;
-    }
-
-    boolean isUtf8() throws SQLException {
-        return "UTF-8".equals(text("PRAGMA encoding"));
+    /** Replaces the private copy of a UTF-16 file, because a cluster's databases have UTF-8. */
+    private void convertToUtf8() throws SQLException, IOException {
+        if ("UTF-8".equals(text("PRAGMA encoding"))) {
+            return;
+        }
+        List<SourceTable> tables = new ArrayList<>();
+        for (String name : rows(
+                "SELECT name FROM sqlite_schema WHERE type = 'table' AND rootpage > 0 AND name <> 'sqlite_stat4'",
+                row -> row.getString(1))) {
+            tables.add(table(name));
+        }
+        Path converted = newCopy(Files.size(copy) * 3 / 2);
+        Connection utf8 = FileReader.openCopy(converted);
+        try (Connection utf16 = connection) {
+            try {
+                declareCollations(utf8);
+                new Utf8Copy(utf16, utf8).run(tables);
+            } finally {
+                connection = utf8;
+            }
+        } catch (SQLException e) {
+            throw new AgentException(
+                    ExitCode.USAGE,
+                    "NOT_CONVERTIBLE",
+                    file + " cannot be converted from UTF-16: " + e.getMessage() + ".",
+                    "Copy its data into a UTF-8 database, with the application or with sqlite3's .dump.");
+        }
+        Files.delete(copy);
+        copy = converted;
     }
 
     /**
@@ -260,7 +260,8 @@ public final class SqliteFile implements AutoCloseable {
         }
     }
 
-    Schema schema() throws SQLException {
+    /** Returns the tables whose rows a client can read. An extension's table is represented by its shadow tables. */
+    List<SourceTable> tables() throws SQLException {
         Set<String> shadowTables =
                 new HashSet<>(rows("SELECT name FROM pragma_table_list WHERE type = 'shadow'", r -> r.getString(1)));
         List<String> opaque = new ArrayList<>(
@@ -268,25 +269,18 @@ public final class SqliteFile implements AutoCloseable {
         opaque.removeIf(this::canOpen);
         opaque.forEach(table -> shadowTables.removeIf(shadow -> shadow.startsWith(table + "_")));
         List<SourceTable> tables = new ArrayList<>();
-        List<String> indexes = new ArrayList<>();
-        List<String> others = new ArrayList<>();
         for (String[] each : rows(
-                "SELECT type, name, tbl_name, sql FROM sqlite_schema WHERE sql IS NOT NULL AND substr(name, 1, 7) <> 'sqlite_'"
-                        + " AND name NOT IN ('" + INTERNAL_TABLE + "', " + ReservedNames.SETTINGS + ")"
-                        + " ORDER BY type = 'view', type = 'trigger', rowid",
-                row -> new String[] {row.getString(1), row.getString(2), row.getString(3), row.getString(4)})) {
-            if (shadowTables.contains(each[2]) || opaque.contains(each[2])) {
-                continue; // skip shadow tables: SQLite creates them with their virtual table
-            }
-            if (each[0].equals("table")) {
-                tables.add(table(each[1], each[3]));
-            } else if (each[0].equals("index")) {
-                indexes.add(each[3]);
-            } else {
-                others.add(each[3]);
+                "SELECT name, iif(rootpage = 0, sql, '') FROM sqlite_schema WHERE type = 'table'"
+                        + " AND substr(name, 1, 7) <> 'sqlite_' AND name NOT IN ('" + INTERNAL_TABLE + "', "
+                        + ReservedNames.SETTINGS + ") ORDER BY rowid",
+                row -> new String[] {row.getString(1), row.getString(2)})) {
+            if (!shadowTables.contains(each[0])
+                    && !opaque.contains(each[0])
+                    && !CONTENT.matcher(each[1]).find()) {
+                tables.add(table(each[0]));
             }
         }
-        return new Schema(tables, indexes, others, opaque);
+        return tables;
     }
 
     private boolean canOpen(String virtualTable) {
@@ -300,15 +294,12 @@ public final class SqliteFile implements AutoCloseable {
 
     private record Column(String name, boolean inKey, boolean written) {}
 
-    private SourceTable table(String name, String sql) throws SQLException {
+    private SourceTable table(String name) throws SQLException {
         List<Column> all = rows(
                 "SELECT name, pk, hidden FROM pragma_table_xinfo(" + text(name, '\'') + ")",
                 row -> new Column(row.getString(1), row.getInt(2) > 0, row.getInt(3) == 0));
         List<String> columns =
                 all.stream().filter(Column::written).map(Column::name).toList();
-        boolean virtual = sql.substring(0, Math.min(sql.length(), 20))
-                .toUpperCase(Locale.ROOT)
-                .matches("(?s)CREATE\\s+VIRTUAL.*");
         boolean withoutRowid = rows(
                         "SELECT wr FROM pragma_table_list WHERE schema = 'main' AND name = " + text(name, '\''),
                         row -> row.getInt(1))
@@ -317,14 +308,7 @@ public final class SqliteFile implements AutoCloseable {
         boolean hasRowidAlias = keyIndex == null && all.stream().anyMatch(Column::inKey);
         String rowid = withoutRowid || hasRowidAlias ? null : rowidOf(all);
         String scan = withoutRowid && keyIndex != null ? "INDEXED BY " + Names.quoted(keyIndex) : "NOT INDEXED";
-        List<String> references = rows(
-                "SELECT DISTINCT \"table\" FROM pragma_foreign_key_list(" + text(name, '\'') + ")",
-                row -> row.getString(1).toLowerCase(Locale.ROOT));
-        Matcher content = CONTENT.matcher(sql);
-        boolean index = virtual && content.find();
-        boolean contentless =
-                index && Stream.of(1, 2, 3).map(content::group).allMatch(other -> other == null || other.isEmpty());
-        return new SourceTable(name, sql, columns, rowid, scan, references, virtual, index, contentless);
+        return new SourceTable(name, columns, rowid, scan);
     }
 
     private static String text(String text, char quote) {
@@ -342,10 +326,8 @@ public final class SqliteFile implements AutoCloseable {
     public Map<String, Long> rowCounts() {
         try {
             Map<String, Long> rows = new LinkedHashMap<>();
-            for (SourceTable table : schema().tables()) {
-                if (!table.index()) {
-                    rows.put(table.name(), rows(table));
-                }
+            for (SourceTable table : tables()) {
+                rows.put(table.name(), rows(table));
             }
             return rows;
         } catch (SQLException e) {

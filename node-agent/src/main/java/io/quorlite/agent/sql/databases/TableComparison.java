@@ -7,6 +7,7 @@ import io.quorlite.node.internal.support.error.ExitCode;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.Arrays;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -54,22 +55,31 @@ final class TableComparison {
             }
         }
         String length = lengthOf(table);
-        // Compare byte lengths only for a UTF-8 source: in a UTF-16 file, the same text has a different length.
-        if (source.isUtf8() && !Objects.equals(source.text(length), target.text(length))) {
+        if (!Objects.equals(source.text(length), target.text(length))) {
             throw differs(table, "in TEXT values that are not valid UTF-8");
         }
         progress.compared(table.name(), count - 1);
     }
 
     private static boolean areEqual(ResultSet wanted, ResultSet found) throws SQLException {
-        @Nullable Object[] ours = Rows.read(wanted);
-        @Nullable Object[] theirs = Rows.read(found);
+        @Nullable Object[] ours = read(wanted);
+        @Nullable Object[] theirs = read(found);
         for (int i = 0; i < Math.min(ours.length, theirs.length); i++) {
             if (theirs[i] instanceof byte[] && ours[i] instanceof String text && text.indexOf('\ufffd') >= 0) {
                 ours[i] = wanted.getBytes(i + 1); // Quorlite returns a TEXT value that is not valid UTF-8 as bytes
             }
         }
-        return Rows.areEqual(ours, theirs);
+        return Arrays.deepEquals(ours, theirs);
+    }
+
+    /** Reads the current row, in types that are the same for both JDBC drivers. */
+    private static @Nullable Object[] read(ResultSet rows) throws SQLException {
+        @Nullable Object[] row = new Object[rows.getMetaData().getColumnCount()];
+        for (int i = 0; i < row.length; i++) {
+            Object value = rows.getObject(i + 1);
+            row[i] = value instanceof Integer number ? Long.valueOf(number) : value;
+        }
+        return row;
     }
 
     /**

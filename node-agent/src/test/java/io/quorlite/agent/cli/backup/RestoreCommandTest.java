@@ -9,7 +9,7 @@ import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.ReadLevel;
 import io.quorlite.internal.backup.Passphrase;
-import io.quorlite.internal.backup.TestEncryption;
+import io.quorlite.internal.migration.backup.TestEncryption;
 import io.quorlite.node.internal.data.restore.RestoreChanges;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.setup.DirectoryStart;

@@ -8,7 +8,7 @@ import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.LoopbackCluster;
 import io.quorlite.internal.backup.EtcdSnapshot;
 import io.quorlite.internal.backup.Passphrase;
-import io.quorlite.internal.backup.TestEncryption;
+import io.quorlite.internal.migration.backup.TestEncryption;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.Op;
 import io.quorlite.node.internal.host.config.DataFolder;

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorlite.members.Release;
 import io.quorlite.node.internal.admin.api.ClusterStatus;
-import io.quorlite.node.internal.admin.api.DatabaseSummary;
 import io.quorlite.node.internal.data.backup.BackupStatus;
 import io.quorlite.node.internal.host.sysinfo.Finding;
 import io.quorlite.node.internal.host.sysinfo.Finding.Verdict;
@@ -21,10 +20,10 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the status and checks reported before, during and after an upgrade. */
 class UpgradeStatusTest {
-    private static final String OLD = "0.1.0";
-    private static final String NEW = "0.2.0";
+    private static final String OLD = "0.6.0";
+    private static final String NEW = "0.7.0";
 
-    /** Builds a cluster status as nodes return it. Version 0.1 reports neither backups nor the cluster version. */
+    /** Builds a cluster status as nodes return it. */
     private static ClusterStatus cluster(@Nullable String clusterVersion, String... versions) {
         List<String> members = new ArrayList<>();
         for (int i = 0; i < versions.length; i++) {
@@ -46,40 +45,25 @@ class UpgradeStatusTest {
     void suggestsNextCommand() {
         assertThat(UpgradeStatus.of(cluster(null, OLD, OLD, OLD), OLD).state()).isEqualTo(UpgradeStatus.State.DONE);
         assertThat(UpgradeStatus.of(cluster(null, OLD, OLD, OLD), NEW).next()).isEqualTo("upgrade check");
-        UpgradeStatus half = UpgradeStatus.of(cluster("0.1", NEW, OLD, OLD), NEW);
+        UpgradeStatus half = UpgradeStatus.of(cluster("0.6", NEW, OLD, OLD), NEW);
         assertThat(half.next()).isEqualTo("upgrade run");
         assertThat(half.text()).startsWith("Still to be upgraded: n2, n3.");
-        ClusterStatus silent = changed(cluster("0.1", NEW, OLD, NEW), ",\"version\":\"" + OLD + "\"", "");
+        ClusterStatus silent = changed(cluster("0.6", NEW, OLD, NEW), ",\"version\":\"" + OLD + "\"", "");
         assertThat(UpgradeStatus.of(silent, NEW).text()).startsWith("Still to be upgraded: n2.");
-        assertThat(UpgradeStatus.of(cluster("0.1", NEW, NEW, NEW), OLD).next()).isEqualTo("upgrade finalize");
-        assertThat(UpgradeStatus.of(cluster("0.2", NEW, NEW, "0.2.1"), NEW).next())
+        assertThat(UpgradeStatus.of(cluster("0.6", NEW, NEW, NEW), OLD).next()).isEqualTo("upgrade finalize");
+        assertThat(UpgradeStatus.of(cluster("0.7", NEW, NEW, "0.7.1"), NEW).next())
                 .isEmpty();
     }
 
     @Test
     void suggestsFinishingThePreviousUpgradeBeforeTheNextOne() {
-        UpgradeStatus unfinalized = UpgradeStatus.of(cluster("0.2", "0.3.0", "0.3.0", "0.3.0"), "0.4.0");
+        UpgradeStatus unfinalized = UpgradeStatus.of(cluster("0.7", "0.8.0", "0.8.0", "0.8.0"), "0.9.0");
 
         assertThat(unfinalized.state()).isEqualTo(UpgradeStatus.State.TO_FINALIZE);
-        assertThat(unfinalized.text()).startsWith("All nodes run version 0.3, but the cluster version is still 0.2.");
-        assertThat(UpgradeStatus.of(cluster("0.2", "0.3.0", "0.2.0", "0.3.0"), "0.4.0")
+        assertThat(unfinalized.text()).startsWith("All nodes run version 0.8, but the cluster version is still 0.7.");
+        assertThat(UpgradeStatus.of(cluster("0.7", "0.8.0", "0.7.0", "0.8.0"), "0.9.0")
                         .text())
                 .startsWith("Still to be upgraded: n2.");
-    }
-
-    @Test
-    void announcesConversionOfSqlDatabasesOnlyBeforeFinalizationTo03() {
-        String databases = "\"databases\":"
-                + Json.write(List.of(
-                        new DatabaseSummary("logs", 4096, 0, "healthy", ""),
-                        new DatabaseSummary("shop", 5_000_000, 0, "healthy", "")))
-                + ",\"members\"";
-        assertThat(UpgradeStatus.sqlNotice(changed(cluster("0.2", "0.3.0"), "\"members\"", databases))
-                        .orElseThrow())
-                .contains("replicates that whole database once", "shop (5.0 MB)");
-        assertThat(UpgradeStatus.sqlNotice(cluster("0.2", "0.3.0"))).isEmpty();
-        assertThat(UpgradeStatus.sqlNotice(changed(cluster("0.3", "0.4.0"), "\"members\"", databases)))
-                .isEmpty();
     }
 
     @Test
@@ -111,9 +95,9 @@ class UpgradeStatusTest {
     void checkReportsUpgradeObstacles() {
         ClusterStatus old = cluster(null, OLD, OLD, OLD);
         assertThat(verdicts(old, NEW, 1L << 40)).isEqualTo("settings");
-        assertThat(verdicts(old, "0.3.0", 1L << 29)).isEqualTo("versions, room, settings");
+        assertThat(verdicts(old, "0.8.0", 1L << 29)).isEqualTo("versions, room, settings");
         ClusterStatus without = changed(
-                cluster("0.2", NEW), "\"members\"", "\"backup\":" + Json.write(BackupStatus.NONE) + ",\"members\"");
+                cluster("0.7", NEW), "\"members\"", "\"backup\":" + Json.write(BackupStatus.NONE) + ",\"members\"");
         assertThat(verdicts(without, NEW, 1L << 40)).isEqualTo("last backup, settings");
     }
 
@@ -121,16 +105,16 @@ class UpgradeStatusTest {
     void rejectsSkippedVersionDowngradeAndFinalizedRollback() {
         NodeBinary old = NodeBinary.of(
                 List.of("java", "-Dnode.agent.launcher=/old", "io.quorlite.agent.Main", "run"), List.of(), "/", OLD);
-        Release first = Release.FIRST;
+        Release first = new Release(0, 6);
 
         Requirements.requireCompatible(first, old, old.replacedBy(List.of("/new"), NEW, Map.of()));
         refused(
-                () -> Requirements.requireCompatible(first, old, old.replacedBy(List.of("/new"), "0.3.0", Map.of())),
-                "upgrade to version 0.2 first");
+                () -> Requirements.requireCompatible(first, old, old.replacedBy(List.of("/new"), "0.8.0", Map.of())),
+                "upgrade to version 0.7 first");
         refused(
                 () -> Requirements.requireCompatible(first, old.replacedBy(List.of("/new"), NEW, Map.of()), old),
-                "the node runs version 0.2.0");
-        refused(() -> Requirements.requireNotFinalized(new Release(0, 2), old), "Cannot roll back");
+                "the node runs version 0.7.0");
+        refused(() -> Requirements.requireNotFinalized(new Release(0, 7), old), "Cannot roll back");
         assertThat(Requirements.nothingToRollBack(first, old).exitCode()).isEqualTo(ExitCode.VERSION_SKEW);
     }
 

@@ -6,7 +6,7 @@ import io.quorlite.agent.cli.CommandLines;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.internal.backup.Passphrase;
-import io.quorlite.internal.backup.TestEncryption;
+import io.quorlite.internal.migration.backup.TestEncryption;
 import io.quorlite.node.internal.data.restore.DecryptedFile;
 import io.quorlite.node.internal.host.config.TemporaryDirectory;
 import io.quorlite.testing.Full;

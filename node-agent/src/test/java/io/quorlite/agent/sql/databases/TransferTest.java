@@ -106,9 +106,6 @@ class TransferTest {
         public void uploaded(long bytes, long totalBytes) {}
 
         @Override
-        public void copied(String table, long rows) {}
-
-        @Override
         public void compared(String table, long rows) {}
     };
 
@@ -192,19 +189,20 @@ class TransferTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"UTF-8, none", "UTF-16, explicit"})
-    void importedFileDoesNotGetTheDefaultFormOfDates(String encoding, String form) throws Exception {
+    @ValueSource(strings = {"UTF-8", "UTF-16"})
+    void importedFileDoesNotGetTheDefaultFormOfDates(String encoding) throws Exception {
         write("PRAGMA encoding = '" + encoding + "';\nCREATE TABLE t AS SELECT 1580702706789 AS at");
 
         importFile();
 
-        assertThat(value("PRAGMA quorlite_date_class")).isEqualTo(form);
+        assertThat(value("PRAGMA quorlite_date_class")).isEqualTo("none");
     }
 
-    @Test
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16"})
     @Full
-    void importsAllSchemaObjectsAndRows() throws Exception {
-        write(SHOP);
+    void importsAllSchemaObjectsAndRows(String encoding) throws Exception {
+        write("PRAGMA encoding = '" + encoding + "';\n" + SHOP);
         importFile();
         assertThat(value("SELECT count(*) FROM customer WHERE name LIKE '%!'")).isEqualTo("4999");
         assertThat(value("SELECT name FROM search WHERE search MATCH '4999'")).isEqualTo("Ana 4999 é😀!");
@@ -241,7 +239,6 @@ class TransferTest {
         assertThat(value("PRAGMA integrity_check")).isEqualTo("ok");
     }
 
-    /** A UTF-16 file is copied row by row. */
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -307,10 +304,8 @@ class TransferTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void nodeRejectsImportButAcceptsRestoreIfItLacksModule(boolean oldLeader) throws Exception {
-        target = oldLeader ? withOldLeader(DataSource.class, target) : target;
+    @Test
+    void nodeRejectsImportButAcceptsRestoreIfItLacksModule() throws Exception {
         write("""
                 CREATE TABLE v_rows AS SELECT 7 AS a;
                 PRAGMA writable_schema = ON;
@@ -348,27 +343,15 @@ class TransferTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"true, DEFAULT 7, 0", "true, AS (b + 1), 2", "false, AS (b + 1), 0"})
-    void reportsOrphanRowsWithLeaderOfAnyRelease(boolean oldLeader, String key, String tablesLeft) throws Exception {
+    @ValueSource(strings = {"DEFAULT 7", "AS (b + 1)"})
+    void reportsOrphanRowsAndImportsNothing(String key) throws Exception {
         write("CREATE TABLE p(id INTEGER PRIMARY KEY);\nCREATE TABLE c(b, a " + key
                 + " REFERENCES p);\nINSERT INTO c(b) VALUES (6)");
-        if (oldLeader) {
-            target = withOldLeader(DataSource.class, target);
-        }
         assertThatThrownBy(this::importFile)
                 .hasMessageContaining("c violates a foreign key")
                 .isInstanceOfSatisfying(
                         AgentException.class, e -> assertThat(e.code()).isEqualTo("FOREIGN_KEYS"));
-        assertThat(value("SELECT count(*) FROM sqlite_schema")).isEqualTo(tablesLeft);
-    }
-
-    /** Imitates a leader of 0.5 by turning an import into a restore, which checks no foreign keys, sizes or modules. */
-    private static <T> T withOldLeader(Class<T> type, T real) {
-        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (self, method, args) -> {
-            boolean finishes = args != null && ImportStatements.FINISH.equals(args[0]);
-            Object result = method.invoke(real, finishes ? new Object[] {ImportStatements.REPLACE} : args);
-            return result instanceof Connection opened ? withOldLeader(Connection.class, opened) : result;
-        }));
+        assertThat(value("SELECT count(*) FROM sqlite_schema")).isEqualTo("0");
     }
 
     @Test
@@ -418,21 +401,6 @@ class TransferTest {
         }
         importFile();
         assertThat(value("SELECT a FROM t")).isEqualTo("4");
-    }
-
-    /** A node of 0.2 reports a syntax error, and a cluster that is not finalized refuses the statement. */
-    @ParameterizedTest
-    @ValueSource(strings = {"42000", "0A500"})
-    void copiesRowsIfClusterRejectsUpload(String sqlState) throws Exception {
-        write(RENTALS);
-        AtomicInteger rejected = new AtomicInteger();
-        target = Interception.of(target, ImportStatements.APPEND, execution -> {
-            rejected.incrementAndGet();
-            throw new SQLException("rejected", sqlState);
-        });
-        importFile();
-        assertThat(rejected).hasValue(1);
-        assertHasRentals();
     }
 
     @ParameterizedTest
@@ -568,8 +536,7 @@ class TransferTest {
             delimiter = '|',
             value = {
                 "CREATE TABLE a(x REFERENCES b(y));\\nCREATE TABLE b(y PRIMARY KEY);\\nINSERT INTO a VALUES (1) | reference rows that do not exist",
-                "PRAGMA encoding = 'UTF-16';\\nCREATE TABLE a(x);\\nINSERT INTO a VALUES (1), (zeroblob(8100000)) | Row 2 of table a is too large: 8100018 bytes",
-                "PRAGMA encoding = 'UTF-16';\\nCREATE VIRTUAL TABLE a USING fts5(x, content='') | does not store the indexed text"
+                "PRAGMA encoding = 'UTF-16';\\nCREATE TABLE a(x);\\nPRAGMA writable_schema = ON;\\nUPDATE sqlite_schema SET sql = 'CREATE TABLE a(x CHECK (same(x)))' | cannot be converted from UTF-16"
             })
     void reportsContentThatCannotBeImported(String script, String message) throws Exception {
         write(script.replace("\\n", "\n"));
@@ -578,8 +545,7 @@ class TransferTest {
 
     @Test
     @Full
-    void rejectsValueThatNoClientCouldReadEvenIfLeaderDoesNot() throws Exception {
-        target = withOldLeader(DataSource.class, target);
+    void rejectsValueThatNoClientCouldRead() throws Exception {
         write("CREATE TABLE a(x);\nINSERT INTO a VALUES (zeroblob(67108865))");
         assertThatThrownBy(this::importFile)
                 .hasMessageContaining("a value in column x of table a is too large: 67108865 bytes");

@@ -2,7 +2,6 @@ package io.quorlite.node.internal.runtime;
 
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.SystemRecords;
-import io.quorlite.internal.membership.Feature;
 import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.internal.support.Loggers;
 import io.quorlite.mvcc.Bytes;
@@ -45,7 +44,6 @@ final class Registration implements AutoCloseable {
             DaemonThreads.named("registration"),
             new ThreadPoolExecutor.DiscardPolicy());
     private volatile Configuration configuration;
-    private volatile boolean awaitsFinalize;
 
     /**
      * Starts publishing.
@@ -56,11 +54,6 @@ final class Registration implements AutoCloseable {
         this.store = store;
         this.nodeRecord = nodeRecord;
         this.configuration = configuration;
-        store.version().listen(() -> {
-            if (awaitsFinalize) {
-                thread.execute(this::run);
-            }
-        });
         thread.execute(this::run);
     }
 
@@ -110,12 +103,7 @@ final class Registration implements AutoCloseable {
 
     private void publishRole(long id, boolean arbiter)
             throws ExecutionException, TimeoutException, InterruptedException {
-        awaitsFinalize = arbiter; // set first, so that no change of the cluster version is missed
-        if (arbiter && !Feature.LEADER_PLACEMENT.check(store.version()).get(CALL_SECONDS, TimeUnit.SECONDS)) {
-            LOG.warn(
-                    "cluster.role is arbiter, but that needs cluster version 0.4, so this node is an ordinary member for now."
-                            + " Upgrade every node, then run: node-agent upgrade finalize");
-        } else if (arbiter != store.membership().arbiters().contains(id)) {
+        if (arbiter != store.membership().arbiters().contains(id)) {
             store.membership().setArbiter(id, arbiter).get(CALL_SECONDS, TimeUnit.SECONDS);
             LOG.info(arbiter ? "this node is now an arbiter" : "this node is no longer an arbiter");
         }

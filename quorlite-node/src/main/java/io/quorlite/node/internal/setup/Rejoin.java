@@ -117,7 +117,6 @@ record Rejoin(DataFolder folder, NodeSettings node) {
     }
 
     private boolean fetchToken() throws IOException, InterruptedException {
-        // A member of release 0.5 ignores the parameter, and also removes the caller.
         Optional<TokenReply> reply = ask("?tokenOnly=true", TokenReply.class);
         if (reply.isPresent()) {
             FileTrees.delete(staging().root());

@@ -273,13 +273,6 @@ class SqlClientsTest {
     }
 
     @Test
-    void databaseNamedTokenStillOpens() throws Exception {
-        assertThat(node.ok("sql", "--create", "token", "-o", "quiet", "-c", "SELECT 7")
-                        .out())
-                .isEqualTo("7\n");
-    }
-
-    @Test
     @Order(Integer.MAX_VALUE)
     void totalsAreExactAfterLeaderIsKilled() throws Exception {
         Path stop = cluster.folder().resolve("stop");

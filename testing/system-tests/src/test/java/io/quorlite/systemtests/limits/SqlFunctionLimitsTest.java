@@ -56,7 +56,13 @@ class SqlFunctionLimitsTest {
     /** The time after which a statement counts as ignoring its timeout. */
     private static final int HUNG_MILLIS = 25_000;
 
+    /** The rest of a list with 2.5 GB of values. SQLite keeps every constant expression of a statement. */
+    private static final String CONSTANTS = IntStream.range(0, 10_000)
+            .mapToObj(i -> ", zeroblob(250000) || " + i)
+            .collect(Collectors.joining());
+
     private final Set<String> findings = ConcurrentHashMap.newKeySet();
+    private long residentBytesMax = RESIDENT_BYTES_MAX;
     private SmallNode node;
     private List<FunctionCall> calls;
 
@@ -96,12 +102,7 @@ class SqlFunctionLimitsTest {
                 "SELECT length(max(" + (large + ", ").repeat(7) + "'')) AS v",
                 "SELECT length(max(" + "a, ".repeat(15) + "'')) AS v FROM " + copied,
                 "SELECT length(jsonb_extract('\"' || " + large + " || '\"'" + ", '$'".repeat(90) + ")) AS v",
-                // SQLite keeps every constant expression of a statement.
-                "SELECT 1 AS v FROM (SELECT ?1 AS a LIMIT 1) WHERE a IN (a + 1"
-                        + IntStream.range(0, 10_000)
-                                .mapToObj(i -> ", zeroblob(250000) || " + i)
-                                .collect(Collectors.joining())
-                        + ")")) {
+                "SELECT 1 AS v FROM (SELECT ?1 AS a LIMIT 1) WHERE a IN (a + 1" + CONSTANTS + ")")) {
             for (Delivery delivery : List.of(Delivery.READ, Delivery.WRITE)) {
                 FunctionCall call = new FunctionCall("a row", query.substring(0, 40), delivery, query);
                 node.assertServes(call.toString(), number -> send(connect(number), call, 50 << 20));
@@ -111,13 +112,19 @@ class SqlFunctionLimitsTest {
     }
 
     @Test
-    void limitsNativeMemoryOfTheCheckThatAlterTableRuns() throws Exception {
+    void limitsNativeMemoryOfAlterTableAndOfAQueryAfterAWrite() throws Exception {
         try (Connection connection = connect(0);
                 Statement statement = connection.createStatement()) {
             statement.execute("INSERT INTO t VALUES (20000000)");
 
             assertThatThrownBy(() -> statement.execute(
                             "ALTER TABLE t ADD w CHECK (max(" + "zeroblob(v) || v, ".repeat(90) + "''))"))
+                    .isInstanceOfSatisfying(
+                            SQLException.class, e -> assertThat(e.getSQLState()).isEqualTo("53200"));
+
+            connection.setAutoCommit(false);
+            statement.execute("INSERT INTO t VALUES (1)");
+            assertThatThrownBy(() -> statement.execute("SELECT 1 FROM t WHERE v IN (v + 1" + CONSTANTS + ")"))
                     .isInstanceOfSatisfying(
                             SQLException.class, e -> assertThat(e.getSQLState()).isEqualTo("53200"));
 
@@ -151,6 +158,7 @@ class SqlFunctionLimitsTest {
     @Test
     @Hunt
     void withstandsEveryFunctionFromAllClients() throws Exception {
+        residentBytesMax = 2L << 30; // an unread cursor keeps its values, which no limit counts
         List<String> failures = new ArrayList<>();
         for (List<FunctionCall> round : selected().stream()
                 .collect(Collectors.groupingBy(FunctionCall::function))
@@ -204,7 +212,7 @@ class SqlFunctionLimitsTest {
             }
         }
         long residentBytes = node.peakResidentBytes();
-        if (residentBytes > RESIDENT_BYTES_MAX) {
+        if (residentBytes > residentBytesMax) {
             findings.add("the node had taken " + (residentBytes >> 20) + " MiB after " + call);
         }
         return connection;

@@ -23,6 +23,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The binaries of all earlier releases against this build: their clusters continue on this build after a full stop, and
@@ -35,7 +36,6 @@ class EarlierReleasesIT {
     /** The first release with SQL databases, and the only one that replicates them by statements. */
     private static final Release STATEMENT_REPLICATION = new Release(0, 2);
 
-    private static final Release FIRST_WITH_QUOTAS = new Release(0, 4);
     private static final int VERSION_SKEW = 10;
     private static final int WRITES = 100;
     private static final long COMMAND_SECONDS = 120;
@@ -63,12 +63,8 @@ class EarlierReleasesIT {
                     writes.awaitMore(WRITES);
                     killAllAndStartThisBuild(all);
                     writes.awaitMore(WRITES);
-                    assertThat(clusterVersion(cluster)).isEqualTo(release.toString());
+                    assertThat(clusterVersion(cluster)).isEqualTo(Release.FLOOR.toString());
                     String[] setQuota = {"quota", "set", "/tenant/", "--keys", "1"};
-                    if (release.compareTo(FIRST_WITH_QUOTAS) < 0) {
-                        assertThat(cluster.node(1).exits(VERSION_SKEW, setQuota).err())
-                                .contains("upgrade finalize");
-                    }
                     cluster.node(1).ok("upgrade", "finalize", "--yes");
                     cluster.node(1).ok(setQuota);
                     assertThat(clusterVersion(cluster)).isEqualTo(Release.THIS.toString());
@@ -102,11 +98,9 @@ class EarlierReleasesIT {
                     inserts.awaitProgress();
                     killAllAndStartThisBuild(all);
                     inserts.awaitProgress();
-                    assertThatThrownBy(() -> createTempTable(n1)).hasMessageContaining("upgrade finalize");
-                    assertThat(n1.ok("upgrade", "finalize", "--yes").out())
-                            .contains("replicates that whole database once");
-                    inserts.awaitProgress();
                     createTempTable(n1);
+                    n1.ok("upgrade", "finalize", "--yes");
+                    inserts.awaitProgress();
                     inserts.judge(all);
                 }
                 // The conversion replaces a node's rows with the leader's, so only this file would show a difference.
@@ -119,6 +113,39 @@ class EarlierReleasesIT {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {2, 5})
+    void memberRefusesToStartBesideOlderPeersButServesWithoutALostOne(int minor) throws Exception {
+        FormerBuild former = FormerBuild.of(new Release(0, minor));
+        try (AgentCluster cluster = AgentCluster.create()) {
+            List<AgentNode> all = cluster.nodes(1, 2, 3);
+            AgentNode n1 = cluster.node(1);
+            AgentNode n3 = cluster.node(3);
+            former.form(all);
+            Diagnostics.saveOnFailure(cluster, () -> {
+                former.ok(n1, "sql", "--create", "app", "-c", "CREATE TABLE t(n); INSERT INTO t VALUES (1)");
+                n3.kill();
+
+                assertThat(n3.exits(VERSION_SKEW, "start").all()).contains("an older release runs on");
+
+                former.ok(n3, "start");
+                former.ok(n3, "sql", "app", "-c", "INSERT INTO t VALUES (2)");
+                for (AgentNode node : all) {
+                    node.kill();
+                }
+                startThisBuild(cluster.nodes(1, 2));
+                assertThat(n1.ok("sql", "app", "-c", "INSERT INTO t VALUES (4); SELECT 'sum ' || sum(n) FROM t")
+                                .out())
+                        .contains("sum 7");
+
+                n3.ok("start");
+                assertThat(n3.ok("sql", "app", "-c", "SELECT 'sum ' || sum(n) FROM t")
+                                .out())
+                        .contains("sum 7");
+            });
+        }
+    }
+
     @Test
     void commandsRefuseToMixThisBuildWithRunningRelease02() throws Exception {
         FormerBuild former = FormerBuild.of(STATEMENT_REPLICATION);
@@ -126,14 +153,9 @@ class EarlierReleasesIT {
             AgentNode older = cluster.node(1);
             AgentNode joining = cluster.node(2);
             former.form(List.of(older));
-            String certificates = cluster.folder().resolve("certificates").toString();
 
             assertThat(older.exits(VERSION_SKEW, "upgrade", "run").err()).contains("upgrade to version 0.3 first");
             joining.exits(VERSION_SKEW, joining.joining(older.token()));
-            assertThat(older.run("certs", "issue", "c", "--dir", certificates).err())
-                    .contains("older version");
-            assertThat(older.ok("monitoring", "export", "--dir", certificates).out())
-                    .contains("admin.key", "export again after upgrading " + older.name());
 
             assertThat(older.runs(former.launcher())).isTrue();
             assertThat(older.members()).containsExactly(older.name());

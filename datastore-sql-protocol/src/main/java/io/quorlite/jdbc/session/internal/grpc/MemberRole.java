@@ -10,9 +10,7 @@ import io.quorlite.jdbc.session.internal.SessionStream;
 public enum MemberRole {
     LEADER,
     /** Any member that is not the leader, including a learner. */
-    FOLLOWER,
-    /** The role of a member that sends no such header, as in release 0.2. */
-    UNKNOWN;
+    FOLLOWER;
 
     private static final Metadata.Key<String> IS_LEADER =
             Metadata.Key.of(SessionStream.IS_LEADER, Metadata.ASCII_STRING_MARSHALLER);

@@ -43,7 +43,7 @@ record SessionCall(List<Long> discarded, @Nullable Transaction begin, Step step)
     private static final int IMMEDIATE = 1;
     private static final int READ_ONLY = 2;
     private static final int WITHOUT_KEYS = 1 << 2;
-    private static final int GUARD_DROPS = 1 << 3; // release 0.2 neither sets nor reads this flag
+    private static final int GUARD_DROPS = 1 << 3;
     private static final int RESTRICTED = 1 << 4; // releases before 0.7 neither set nor read this flag
 
     /**

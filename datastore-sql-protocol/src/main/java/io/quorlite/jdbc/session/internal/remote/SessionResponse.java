@@ -19,10 +19,7 @@ final class SessionResponse {
     static final int IN_TRANSACTION = 1;
     static final int FAILED = 2;
 
-    /**
-     * The session has TEMP objects or changed settings. Release 0.2 neither sets nor reads this flag or
-     * {@code UNUSABLE}.
-     */
+    /** The session has TEMP objects or changed settings. */
     static final int CONNECTION_STATE = 4;
 
     /**

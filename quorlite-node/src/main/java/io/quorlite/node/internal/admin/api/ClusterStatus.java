@@ -19,8 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param backup the state of automatic backups; null if the node's version has no automatic backups
  * @param degraded a description of the cluster's problem and its remedy, or null if the cluster is healthy
  * @param databases the SQL databases sorted by name, or null if there are none
- * @param clusterVersion the version that all members support, such as {@code 0.2}; null if the node runs 0.1, which
- *     implies cluster version 0.1
+ * @param clusterVersion the version that all members support, such as {@code 0.7}; null if it is unknown
  * @param sqlRoom the usage of the SQL storage quota on the leader, or null if there is no quota
  * @param continuousBackup the state of the continuous backup, or null if it is off
  */
@@ -182,8 +181,8 @@ public record ClusterStatus(
         public static final String CONTINUOUS_FORK = "W-CONTINUOUS-FORK";
     }
 
-    /** Returns the cluster version. Release 0.1 does not report one. */
+    /** Returns the cluster version. */
     public Release clusterRelease() {
-        return Optional.ofNullable(clusterVersion).flatMap(Release::of).orElse(Release.FIRST);
+        return Optional.ofNullable(clusterVersion).flatMap(Release::of).orElse(Release.FLOOR);
     }
 }

@@ -65,10 +65,9 @@ public record NodeStatus(
      * @param disk the node's disk space; null if the node runs a version that does not report it
      * @param databases the node's SQL databases, or null if there are none
      * @param sqlRoom the SQL storage quota and its usage, or null if there is no quota
-     * @param indexMemory the heap usage of the in-memory key index; null if the node runs a release before 0.3
-     * @param fsyncs the recent fsyncs of the Raft log; null if the node is starting or runs a release before 0.3
-     * @param impairments the partial failures that the node observes; null if there are none, or if the node runs a
-     *     release before 0.4
+     * @param indexMemory the heap usage of the in-memory key index; null if it is unknown
+     * @param fsyncs the recent fsyncs of the Raft log; null if the node is starting
+     * @param impairments the partial failures that the node observes; null if there are none
      * @param limitsReached the labels of the client limits that were reached recently; null if there are none
      * @param sqlExtensions the node's SQLite extensions, functions and collations; null if there are none
      * @param corruption null if the node knows of no corrupt data, or runs a release before 0.6

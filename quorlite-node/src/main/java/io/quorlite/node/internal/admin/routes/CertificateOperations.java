@@ -81,8 +81,8 @@ public final class CertificateOperations {
      * @param phase {@code believe} (members add the new CA to their trust stores) or {@code reissue} (members get new
      *     certificates)
      * @param waitingFor the members that have not completed this phase
-     * @param keepOldUntil the earliest time at which old client certificates stop working, in RFC 3339; null if the
-     *     responding node runs a release before 0.3
+     * @param keepOldUntil the earliest time at which old client certificates stop working, in RFC 3339; null if it is
+     *     unknown
      * @param clientFilesReady whether the node's {@code pki/} directory contains the certificate files that clients
      *     need after the rotation
      */

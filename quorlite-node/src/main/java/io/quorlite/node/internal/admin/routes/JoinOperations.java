@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The admin operations that manage join tokens and admit joining nodes, in a cluster with TLS. The methods block. */
 public final class JoinOperations {
-    /** The error by which a rejoining node recognizes its removal, also in a response of release 0.5. */
+    /** The error by which a rejoining node recognizes its removal. Release 0.6 gives it no code of its own. */
     public static final String NOT_A_MEMBER = "Only a member can rejoin, with its own certificate.";
 
     private static final Duration REJOIN_TTL = Duration.ofDays(1);

@@ -2,7 +2,6 @@ package io.quorlite.node.internal.admin.routes;
 
 import io.quorlite.datastore.Datastore;
 import io.quorlite.internal.kvstore.index.SpaceUsage;
-import io.quorlite.internal.membership.Feature;
 import io.quorlite.internal.system.PrefixQuota;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.node.internal.admin.server.AdminRequest;
@@ -65,14 +64,6 @@ public final class QuotaRoutes {
     private QuotaList set(AdminRequest request) throws InterruptedException {
         QuotaRequest wanted = request.body(QuotaRequest.class);
         PrefixQuota none = quota(KeyText.parse(Objects.requireNonNullElse(wanted.prefix, "")), 0, 0, 0);
-        if (!DatastoreWaits.awaitResult(Feature.PREFIX_QUOTAS.check(store.version()), "reading the cluster version")) {
-            throw new AgentException(
-                    ExitCode.VERSION_SKEW,
-                    "NOT_FINALIZED",
-                    "Quotas need cluster version 0.4, because older nodes do not enforce them. The cluster version is "
-                            + store.version().current() + ".",
-                    "Upgrade every node, then run: node-agent upgrade finalize");
-        }
         List<SystemRecord> all = records();
         List<SystemRecord> stored = named(all, none);
         if (stored.isEmpty() && all.size() >= PrefixQuota.COUNT_MAX) {

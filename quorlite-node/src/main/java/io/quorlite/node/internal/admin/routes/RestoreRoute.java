@@ -86,11 +86,8 @@ public final class RestoreRoute {
 
     /** Returns the query that passes {@code options} to {@link #PATH} or {@link #PLAN}. */
     public static String query(RestoreOptions options) {
-        // A node of release 0.2 knows only the parameter "force", which overrides all three safety checks.
-        boolean all = options.otherCluster() && options.unreachableMembers() && options.beforeFinalize();
-        return "?force=" + all + "&otherCluster=" + options.otherCluster() + "&unreachableMembers="
-                + options.unreachableMembers() + "&beforeFinalize=" + options.beforeFinalize() + "&bumpRevision="
-                + options.bumpRevision() + "&revertUsers=" + options.revertUsers();
+        return "?otherCluster=" + options.otherCluster() + "&unreachableMembers=" + options.unreachableMembers()
+                + "&bumpRevision=" + options.bumpRevision() + "&revertUsers=" + options.revertUsers();
     }
 
     private static RestoreOptions options(AdminRequest request) {
@@ -98,7 +95,6 @@ public final class RestoreRoute {
         return new RestoreOptions(
                 all || request.flag("otherCluster"),
                 all || request.flag("unreachableMembers"),
-                all || request.flag("beforeFinalize"),
                 Long.parseLong(request.query()
                         .getOrDefault("bumpRevision", List.of("0"))
                         .get(0)),
@@ -127,7 +123,6 @@ public final class RestoreRoute {
             // read these first, because the file disappears if the client disconnects
             String continues =
                     request.query().getOrDefault("continues", List.of("")).get(0);
-            // a separate parameter, because release 0.5 understands only the history ID
             String covers = request.query().getOrDefault("covers", List.of("")).get(0);
             boolean other = !EtcdSnapshot.isEtcdSnapshot(file)
                     && (BackupFiles.read(file).clusterId() != store.status().clusterId() || !continues.isEmpty());

@@ -41,27 +41,20 @@ public record RestoredPolicy(Datastore store, ClusterSettings settings) {
     /** @param access null if the node runs release 0.6 or older, which takes the users from every backup */
     public record Current(Inventory inventory, @Nullable AccessState access) {}
 
-    /** Requests a running cluster's inventory and access. Returns null if the node runs a release before 0.5. */
-    public static @Nullable Current request(AdminClient node, Duration timeout) {
-        try {
-            PolicyRecords response = node.get(PATH, PolicyRecords.class, timeout);
-            List<SystemRecord> records = response.records().entrySet().stream()
-                    .map(one -> new SystemRecord(
-                            one.getKey(), Bytes.wrap(Base64.getDecoder().decode(one.getValue())), 1))
-                    .toList();
-            Position at = response.position;
-            return new Current(
-                    Inventory.of(records),
-                    at == null
-                            ? null
-                            : new AccessState(
-                                    Long.parseUnsignedLong(at.clusterId, 16), at.revision, at.index, records));
-        } catch (AgentException e) {
-            if (e.exitCode() != ExitCode.VERSION_SKEW) {
-                throw e;
-            }
-            return null;
-        }
+    /** Requests a running cluster's inventory and access. */
+    public static Current request(AdminClient node, Duration timeout) {
+
+        PolicyRecords response = node.get(PATH, PolicyRecords.class, timeout);
+        List<SystemRecord> records = response.records().entrySet().stream()
+                .map(one -> new SystemRecord(
+                        one.getKey(), Bytes.wrap(Base64.getDecoder().decode(one.getValue())), 1))
+                .toList();
+        Position at = response.position;
+        return new Current(
+                Inventory.of(records),
+                at == null
+                        ? null
+                        : new AccessState(Long.parseUnsignedLong(at.clusterId, 16), at.revision, at.index, records));
     }
 
     PolicyRecords current() throws InterruptedException {

@@ -3,7 +3,6 @@ package io.quorlite.node.internal.admin.routes;
 import io.quorlite.etcd.internal.usage.RequestUsage;
 import io.quorlite.etcd.internal.usage.UsageCounters;
 import io.quorlite.internal.kvstore.index.SpaceUsage;
-import io.quorlite.internal.membership.Feature;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
 import io.quorlite.node.internal.admin.server.AdminRequest;
@@ -101,13 +100,7 @@ public final class TopRoute {
             if (json.length > 0) {
                 return report(name, Json.read(new String(json, StandardCharsets.UTF_8), NodeUsage.class));
             }
-            boolean current = node.store()
-                    .version()
-                    .of(member.id())
-                    .filter(Feature.ACTIVITY_REPORTS::isIn)
-                    .isPresent();
-            return new Report(
-                    name, null, current ? "the node is starting" : "the node runs a release before 0.4; upgrade it");
+            return new Report(name, null, "the node is starting");
         });
     }
 

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param clockMillis the node's wall clock time when it sent the request
  * @param diskFreeBytes the free space on the node's data disk
  * @param timeoutSeconds the time after which the node gives up and the cluster rolls the join back
- * @param arbiter whether the node joins as an arbiter; a leader of release 0.3 ignores this field
+ * @param arbiter whether the node joins as an arbiter
  */
 public record JoinRequest(
         @Nullable String tokenId,

@@ -2,7 +2,6 @@ package io.quorlite.node.internal.cluster.join;
 
 import io.quorlite.datastore.ClusterMembers;
 import io.quorlite.datastore.SystemRecords;
-import io.quorlite.internal.membership.Feature;
 import io.quorlite.internal.support.Suggestion;
 import io.quorlite.members.ClusterVersion;
 import io.quorlite.members.Release;
@@ -159,13 +158,6 @@ final class Preconditions {
     }
 
     private void requireArbiterAllowed(TokenRecord token) {
-        if (!Feature.LEADER_PLACEMENT.isEnabled(clusterVersion)) {
-            throw new AgentException(
-                    ExitCode.VERSION_SKEW,
-                    "VERSION_SKEW",
-                    "An arbiter needs cluster version 0.4, but the cluster has " + clusterVersion.current() + ".",
-                    "Upgrade every node, then finalize the upgrade: " + Suggestion.on("a member", "upgrade finalize"));
-        }
         Role role = token.role();
         if (role != null && role != Role.VOTER) {
             throw new AgentException(

@@ -16,10 +16,7 @@ public enum CertificateRole {
     CLIENT,
     /** The certificate identifies an operator, and is accepted by the etcd API and the admin API. */
     ADMIN,
-    /**
-     * The certificate identifies a monitoring system, and may read only metrics and health checks. Releases before 0.3
-     * do not know this role, and reject the certificate on every port.
-     */
+    /** The certificate identifies a monitoring system, and may read only metrics and health checks. */
     METRICS;
 
     /** The roles of the certificates in a node's {@code pki/} directory. */

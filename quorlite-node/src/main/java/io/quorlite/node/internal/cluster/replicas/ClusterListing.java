@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * A cluster's member list, which a starting member requests from a peer to find its own identity.
  *
  * @param current whether a quorum has confirmed the list
- * @param tokenHash the hash of the cluster token in the peer's flags; null if it has none, or runs release 0.5 or older
+ * @param tokenHash the hash of the cluster token in the peer's flags; null if it has none
  */
 public record ClusterListing(
         long clusterId,

@@ -1,6 +1,5 @@
 package io.quorlite.node.internal.cluster.join;
 
-import io.quorlite.datastore.ClusterMembers;
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.MemberProgress;
@@ -18,7 +17,7 @@ import java.util.function.Supplier;
  * An in-memory membership whose changes commit immediately. Adding a learner can be made to fail, as it does in a real
  * cluster if the learner does not respond. Thread-safe.
  */
-public final class MemoryMembers implements ClusterMembers {
+public final class MemoryMembers extends StubMembers {
     private volatile Supplier<CompletableFuture<byte[]>> published =
             () -> CompletableFuture.completedFuture(new byte[0]);
     private final List<Member> members = new ArrayList<>();

@@ -3,7 +3,7 @@ package io.quorlite.node.internal.cluster.pki;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorlite.datastore.ClusterMembers;
+import io.quorlite.node.internal.cluster.join.StubMembers;
 import io.quorlite.node.internal.cluster.pki.CaRotation.Phase;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.MemberProgress;
@@ -486,7 +486,7 @@ class CaRotationTest {
     }
 
     /** A fixed list of members that does not support membership changes. */
-    private static final class FixedMembers implements ClusterMembers {
+    private static final class FixedMembers extends StubMembers {
         private long count = 3;
 
         @Override

@@ -62,8 +62,7 @@ public record UploadState(
     }
 
     /**
-     * A summary of the segments and base backups that have been uploaded to the cluster's timeline. A member of release
-     * 0.3 drops the components that it does not know when it publishes the state.
+     * A summary of the segments and base backups that have been uploaded to the cluster's timeline.
      *
      * @param targetId the random ID in the timeline's {@code TargetMarker} object
      * @param startIndex the log entry after which the segments have no gap

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.LoopbackCluster;
 import io.quorlite.internal.backup.changes.RecoveryPoint;
+import io.quorlite.members.Release;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
 import io.quorlite.mvcc.Op;
@@ -112,7 +113,7 @@ class PointInTimeTest {
         await(
                 "page replication",
                 () -> cluster.members().stream()
-                        .allMatch(store -> store.version().isAtLeast(0, 3)));
+                        .allMatch(store -> store.version().isAtLeast(0, Release.THIS.minor())));
         createDatabase("app");
         earlier = temp.resolve("earlier-0.db");
         var unused = leader().backup(earlier);

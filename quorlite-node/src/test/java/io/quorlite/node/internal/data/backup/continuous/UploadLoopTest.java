@@ -125,7 +125,7 @@ class UploadLoopTest {
         uploads.stop("n1");
         try (ChangeFeed feed = store.openChangeFeed(uploads::now, uploads::now)) {
             var restore = new FutureTask<>(
-                    () -> store.restoreCluster(file, new RestoreOptions(false, false, false, 0, false), sent -> {}));
+                    () -> store.restoreCluster(file, new RestoreOptions(false, false, 0, false), sent -> {}));
             new Thread(restore).start();
             long before = feed.appliedIndex();
             while (!restore.isDone()) {

@@ -1,4 +1,4 @@
-package io.quorlite.internal.backup;
+package io.quorlite.internal.migration.backup;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

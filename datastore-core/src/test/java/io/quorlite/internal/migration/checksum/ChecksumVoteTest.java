@@ -1,4 +1,4 @@
-package io.quorlite.internal.sql.replication;
+package io.quorlite.internal.migration.checksum;
 
 import static io.quorlite.datastore.LoopbackCluster.get;
 import static io.quorlite.datastore.TestSqlClient.awaitValues;
@@ -13,7 +13,6 @@ import io.quorlite.datastore.GrowingCluster;
 import io.quorlite.datastore.LoopbackCluster;
 import io.quorlite.internal.sql.pages.DatabaseHeader;
 import io.quorlite.internal.sql.storage.SqlFile;
-import io.quorlite.internal.system.ChecksumReports;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
@@ -72,7 +71,7 @@ class ChecksumVoteTest {
                 () -> cluster.members().stream()
                         .allMatch(store -> store.databases().status().get(0).needsCopy()));
 
-        assertThatThrownBy(() -> repeat(this::leader, "app", OTHER_WRITE)).hasMessageContaining("start or upgrade n2");
+        assertThatThrownBy(() -> repeat(this::leader, "app", OTHER_WRITE)).hasMessageContaining("start n2");
 
         cluster.start(2);
         assertConvertedAndIdentical();

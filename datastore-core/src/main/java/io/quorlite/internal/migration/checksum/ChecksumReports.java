@@ -1,4 +1,4 @@
-package io.quorlite.internal.system;
+package io.quorlite.internal.migration.checksum;
 
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.system.SystemRecord;

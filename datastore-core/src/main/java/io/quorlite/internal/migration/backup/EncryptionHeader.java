@@ -1,7 +1,11 @@
-package io.quorlite.internal.backup;
+package io.quorlite.internal.migration.backup;
 
 import io.quorlite.backup.Backup;
 import io.quorlite.backup.DamagedBackupException;
+import io.quorlite.internal.backup.BackupMetadata;
+import io.quorlite.internal.backup.HeaderLines;
+import io.quorlite.internal.backup.Passphrase;
+import io.quorlite.internal.backup.WrongPassphraseException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -22,7 +26,7 @@ import java.util.Map;
  * @param salt random for each file, in hexadecimal
  * @param check the hash that verifies the passphrase, in hexadecimal
  */
-record EncryptionHeader(Backup backup, long length, int iterations, String salt, String check) {
+public record EncryptionHeader(Backup backup, long length, int iterations, String salt, String check) {
     static final String FIRST_LINE = "quorlite-backup encrypted 1\n";
 
     /** The iteration count that release 0.2 used. */
@@ -59,7 +63,7 @@ record EncryptionHeader(Backup backup, long length, int iterations, String salt,
      *
      * @throws WrongPassphraseException if no decoding matches the passphrase hash in this header
      */
-    Secret secret(Passphrase passphrase) throws WrongPassphraseException {
+    public Secret secret(Passphrase passphrase) throws WrongPassphraseException {
         for (String decoding : passphrase.decodings()) {
             Secret secret = secret(decoding, salt, iterations);
             if (secret.check().equals(check)) {
@@ -70,7 +74,7 @@ record EncryptionHeader(Backup backup, long length, int iterations, String salt,
     }
 
     /** Derives the key material. Takes about half a second of CPU time, which also slows down brute-force attacks. */
-    static Secret secret(String passphrase, String salt, int iterations) {
+    public static Secret secret(String passphrase, String salt, int iterations) {
         return new Secret(Passphrase.derive(passphrase, HexFormat.of().parseHex(salt), iterations));
     }
 
@@ -78,7 +82,7 @@ record EncryptionHeader(Backup backup, long length, int iterations, String salt,
         return new ChunkCipher(secret.key(), bytes());
     }
 
-    byte[] bytes() {
+    public byte[] bytes() {
         Map<String, String> values = new LinkedHashMap<>(BackupMetadata.toRows(backup));
         values.put("length", Long.toString(length));
         values.put("pbkdf2_hmac_sha256", Integer.toString(iterations));
@@ -88,7 +92,7 @@ record EncryptionHeader(Backup backup, long length, int iterations, String salt,
     }
 
     /** Returns whether a file's first bytes are those of this header. */
-    static boolean isStartOf(byte[] head) {
+    public static boolean isStartOf(byte[] head) {
         return new String(head, StandardCharsets.ISO_8859_1).startsWith(FIRST_LINE);
     }
 
@@ -97,7 +101,7 @@ record EncryptionHeader(Backup backup, long length, int iterations, String salt,
      *
      * @throws DamagedBackupException if the header is missing or corrupt
      */
-    static EncryptionHeader read(InputStream in) throws IOException {
+    public static EncryptionHeader read(InputStream in) throws IOException {
         Map<String, String> lines = HeaderLines.parse(FIRST_LINE, text(in));
         String salt = lines.getOrDefault("salt", "");
         if (salt.length() % 2 != 0 || !salt.matches("\\p{XDigit}+")) {

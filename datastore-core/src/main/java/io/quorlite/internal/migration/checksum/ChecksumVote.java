@@ -1,6 +1,5 @@
-package io.quorlite.internal.sql.replication;
+package io.quorlite.internal.migration.checksum;
 
-import io.quorlite.internal.membership.Feature;
 import io.quorlite.internal.sql.common.SqlFailure;
 import io.quorlite.internal.sql.pages.PageChecksums;
 import io.quorlite.internal.sql.storage.RestoredReplica;
@@ -11,11 +10,9 @@ import io.quorlite.internal.sql.write.ConversionPermit.Kind;
 import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
 import io.quorlite.internal.support.Futures;
 import io.quorlite.internal.support.Loggers;
-import io.quorlite.internal.system.ChecksumReports;
 import io.quorlite.internal.system.DatabaseBackup;
 import io.quorlite.internal.system.DatabaseRecord;
 import io.quorlite.members.ClusterRecords;
-import io.quorlite.members.ClusterVersion;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.Replication;
 import io.quorlite.system.SystemTxn;
@@ -36,16 +33,12 @@ import org.slf4j.Logger;
 /**
  * The vote on the content of each database that release 0.5 or earlier restored without a checksum. Every member
  * reports the checksum of its pages ({@link ChecksumReports}). An outvoted replica is corrupt, and only a replica with
- * the winning checksum may convert the database. From cluster version 0.6, the leader does so without waiting for a
- * write. Thread-safe.
+ * the winning checksum may convert the database. The leader does so without waiting for a write. Thread-safe.
  */
 public final class ChecksumVote {
     public static final long TICK_MILLIS = 200;
 
-    /**
-     * How long the reports of all members are awaited. A member that was upgraded with this one may not have published
-     * its release yet.
-     */
+    /** How long the reports of all members are awaited. */
     private static final long START_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -53,7 +46,6 @@ public final class ChecksumVote {
 
     private final SqlDatabases databases;
     private final ClusterRecords records;
-    private final ClusterVersion version;
     private final Replication replication;
     private final Executor threads;
     private final LongSupplier nanoClock;
@@ -75,13 +67,11 @@ public final class ChecksumVote {
     public ChecksumVote(
             SqlDatabases databases,
             ClusterRecords records,
-            ClusterVersion version,
             Replication replication,
             Executor threads,
             LongSupplier nanoClock) {
         this.databases = databases;
         this.records = records;
-        this.version = version;
         this.replication = replication;
         this.threads = threads;
         this.nanoClock = nanoClock;
@@ -130,10 +120,7 @@ public final class ChecksumVote {
             }
             report(database.id(), own, ballot);
             judge(database, own, ballot);
-            if (replica.lacksChecksum()
-                    && replica.permit().isGranted()
-                    && Feature.IN_PLACE_CONVERSION.isEnabled(version)
-                    && replication.isLeader()) {
+            if (replica.lacksChecksum() && replica.permit().isGranted() && replication.isLeader()) {
                 replica.convert();
                 log.info("the restored SQL database {} now has a checksum", Long.toHexString(database.id()));
             }
@@ -166,8 +153,7 @@ public final class ChecksumVote {
         List<Member> missing = members.stream()
                 .filter(member -> !reports.members().contains(member.id()))
                 .toList();
-        boolean othersAreOlder = !starting && missing.stream().noneMatch(this::canReport);
-        boolean complete = missing.isEmpty() || (othersAreOlder && reports.mostVotes() > 1);
+        boolean complete = missing.isEmpty();
         Long winner = reports.winner(
                 members.stream().filter(member -> !member.learner()).count(), complete);
         if (winner == null ? complete && reports.votes().isEmpty() : winner == own) {
@@ -176,30 +162,22 @@ public final class ChecksumVote {
             }
             // A continuous backup may start from an unconfirmed replica, and only a group of all pages repairs that
             // copy.
-            boolean inPlace = Feature.IN_PLACE_CONVERSION.isEnabled(version)
-                    && reports.votes().size() <= 1
-                    && missing.isEmpty();
+            boolean inPlace = reports.votes().size() <= 1 && missing.isEmpty();
             database.restored().setPermit(new ConversionPermit(inPlace ? Kind.IN_PLACE : Kind.ALL_PAGES, own, ""));
         } else if (winner != null && (reports.mostVotes() > 1 || !databases.isFromSnapshot(database.id()))) {
             PageChecksums.requireEqual(own, winner);
         } else if (complete || !starting) {
             String obstacle = obstacle(missing);
-            // A rolling upgrade waits for a healthy cluster, and only its next step brings the missing reports.
-            Kind kind = othersAreOlder && !missing.isEmpty() ? Kind.UNCHECKED : Kind.DENIED;
-            database.restored().setPermit(new ConversionPermit(kind, 0, obstacle));
+            database.restored().setPermit(new ConversionPermit(Kind.DENIED, 0, obstacle));
             warn(database, ballot, obstacle);
         }
-    }
-
-    private boolean canReport(Member member) {
-        return version.of(member.id()).filter(Feature.IN_PLACE_CONVERSION::isIn).isPresent();
     }
 
     private static String obstacle(List<Member> missing) {
         return "writes are rejected, because an earlier release restored this database without a checksum, and "
                 + (missing.isEmpty()
                         ? "its replicas differ without a majority; the database has not changed since, so restore it from the same backup again"
-                        : "too few nodes have confirmed its content; start or upgrade "
+                        : "too few nodes have confirmed its content; start "
                                 + missing.stream().map(Member::name).collect(Collectors.joining(", ")));
     }
 

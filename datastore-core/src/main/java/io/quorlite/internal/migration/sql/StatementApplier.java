@@ -1,4 +1,4 @@
-package io.quorlite.internal.sql.legacy;
+package io.quorlite.internal.migration.sql;
 
 import io.quorlite.internal.command.CommitGroup;
 import io.quorlite.internal.command.SqlStatement;
@@ -8,12 +8,16 @@ import io.quorlite.internal.sql.common.CommitGroupPosition;
 import io.quorlite.internal.sql.common.ResultHash;
 import io.quorlite.internal.sql.common.SeededRandom;
 import io.quorlite.internal.sql.common.SqliteError;
+import io.quorlite.internal.sql.statement.CommitGroupTable;
 import io.quorlite.internal.sql.statement.RowSink;
 import io.quorlite.internal.sql.statement.SqlWriter;
+import io.quorlite.internal.sql.statement.StatementOutcome;
 import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
 import io.quorlite.internal.storage.sqlite.StorageException;
+import io.quorlite.jdbc.session.Column;
 import io.quorlite.jdbc.session.internal.SqlTokens;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -48,13 +52,7 @@ public final class StatementApplier {
         boolean diskFull = false;
         writer.setApplyingLog(true);
         try {
-            writer.begin(group.foreignKeysOff());
-            long hash = group.baseHash();
-            for (SqlTransaction transaction : group.transactions()) {
-                hash = execute(writer, transaction, group.timeMillis(), hash);
-            }
-            writer.schemaChanged();
-            if (hash == group.resultHash()) {
+            if (run(writer, group) == group.resultHash()) {
                 return;
             }
         } catch (SQLException e) {
@@ -75,11 +73,30 @@ public final class StatementApplier {
                 "the results of commit group " + group.sequence() + " differ from the leader's");
     }
 
-    private static long execute(SqlWriter writer, SqlTransaction transaction, long groupMillis, long baseHash)
+    /** Executes a group in a new SQLite transaction, and returns the cumulative hash of its results. */
+    static long run(SqlWriter writer, CommitGroup group) throws SQLException {
+        writer.begin(group.foreignKeysOff());
+        long hash = group.baseHash();
+        for (SqlTransaction transaction : group.transactions()) {
+            hash = run(writer, transaction, group.timeMillis(), new ResultHash(hash));
+        }
+        writer.schemaChanged();
+        return hash;
+    }
+
+    private static long run(SqlWriter writer, SqlTransaction transaction, long groupMillis, ResultHash hash)
             throws SQLException {
-        StatementRecorder results = new StatementRecorder(transaction.seed(), groupMillis, baseHash);
+        RowSink hashing = new RowSink() {
+            @Override
+            public void columns(List<Column> columns) {}
+
+            @Override
+            public void row(@Nullable Object[] values) {
+                hash.row(values);
+            }
+        };
         writer.savepoint(); // match the leader: some virtual tables write at each savepoint
-        int ordinal = 0; // selects the random numbers that release 0.2 gave the statement
+        int ordinal = 0;
         for (SqlStatement statement : transaction.statements()) {
             writer.restoreSessionState(statement.sessionState());
             writer.context()
@@ -88,35 +105,21 @@ public final class StatementApplier {
                             SeededRandom.ofStatement(transaction.seed(), ordinal++),
                             statement.clockFreeFunctions(),
                             true);
-            results.add(
-                    statement,
-                    writer.write(
-                            statement.text(),
-                            statement.parameters(),
-                            results.hashing(RowSink.DISCARD),
-                            statement.countsChanges()));
+            StatementOutcome outcome =
+                    writer.write(statement.text(), statement.parameters(), hashing, statement.countsChanges());
+            hash.ended(outcome.error() == null ? 0 : outcome.error().code(), outcome.changes());
         }
         writer.release();
-        return results.hash();
+        return hash.value();
     }
-
-    /**
-     * The outcome of committing a group.
-     *
-     * @param error the error, such as a violated deferred constraint, with which SQLite rejected the commit on every
-     *     member; null if the commit succeeded
-     */
-    public record Committed(
-            CommitGroupPosition position, @Nullable SqliteError error) {}
 
     /**
      * Commits the open SQLite transaction, in which the group has run. If SQLite rejects the commit, records the group
      * as applied without changes.
      */
-    public static Committed commit(SqlWriter writer, CommitGroup group, long index, long term) throws SQLException {
+    static CommitGroupPosition commit(SqlWriter writer, CommitGroup group, long index, long term) throws SQLException {
         try {
-            return new Committed(
-                    commitAt(writer, new CommitGroupPosition(group.sequence(), group.resultHash(), index, term)), null);
+            return commitAt(writer, new CommitGroupPosition(group.sequence(), group.resultHash(), index, term));
         } catch (SQLException e) {
             SqliteError error = SqliteError.of(e);
             if (error.isMachineSpecific()) {
@@ -126,8 +129,7 @@ public final class StatementApplier {
             ResultHash hash = new ResultHash(group.baseHash());
             hash.ended(error.code(), 0);
             writer.begin();
-            return new Committed(
-                    commitAt(writer, new CommitGroupPosition(group.sequence(), hash.value(), index, term)), error);
+            return commitAt(writer, new CommitGroupPosition(group.sequence(), hash.value(), index, term));
         }
     }
 

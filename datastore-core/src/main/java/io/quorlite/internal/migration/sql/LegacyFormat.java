@@ -1,24 +1,18 @@
-package io.quorlite.internal.sql.legacy;
+package io.quorlite.internal.migration.sql;
 
 import io.quorlite.internal.command.CommitGroup;
 import io.quorlite.internal.sql.common.CommitGroupPosition;
-import io.quorlite.internal.sql.common.SqliteError;
-import io.quorlite.internal.sql.pages.DatabaseHeader;
 import io.quorlite.internal.sql.pages.PageStore;
+import io.quorlite.internal.sql.statement.CommitGroupTable;
 import io.quorlite.internal.sql.statement.SqlWriter;
-import io.quorlite.internal.storage.sqlite.DatabaseCopies;
 import io.quorlite.internal.storage.sqlite.DatabaseFiles;
-import io.quorlite.internal.storage.sqlite.StorageException;
 import io.quorlite.internal.support.Loggers;
 import io.quorlite.jdbc.session.internal.LargeStack;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -31,9 +25,6 @@ public final class LegacyFormat {
      * finds that its rows differ from the leader's.
      */
     public static final String DIVERGED_SUFFIX = ".diverged";
-
-    /** The statement timeout in a cluster of version 0.2, where every member must execute each statement. */
-    public static final long STATEMENT_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
 
     private static final Logger log = Loggers.getLogger(LegacyFormat.class);
 
@@ -53,46 +44,20 @@ public final class LegacyFormat {
     /**
      * Applies a committed group of statements.
      *
-     * @param executed whether the group has already run in the open transaction of {@code writer}, because this member
-     *     built it
      * @param published called with the new position while no reader can begin a transaction
-     * @return the error with which SQLite rejected the commit; null if there is none
      */
-    public @Nullable SqliteError apply(
-            SqlWriter writer,
-            CommitGroup group,
-            boolean executed,
-            long index,
-            long term,
-            Consumer<CommitGroupPosition> published)
+    public void apply(
+            SqlWriter writer, CommitGroup group, long index, long term, Consumer<CommitGroupPosition> published)
             throws IOException, SQLException {
-        if (!executed) {
-            pages.exposeSqliteCommits();
-            if (group.sequence() == 1) { // the file may have been created after the upgrade, to replay an older log
-                LargeStack.run(() -> CommitGroupTable.createIfBlank(writer.connection()));
-            }
-            StatementApplier.execute(writer, group);
+        pages.exposeSqliteCommits();
+        if (group.sequence() == 1) { // the file may have been created after the upgrade, to replay an older log
+            LargeStack.run(() -> CommitGroupTable.createIfBlank(writer.connection()));
         }
-        return pages.commitInSqlite(() -> {
-                    StatementApplier.Committed done = StatementApplier.commit(writer, group, index, term);
-                    published.accept(done.position());
-                    return done;
-                })
-                .error();
-    }
-
-    /**
-     * Adds the {@link CommitGroupTable} to a copy of a blank database, because members of release 0.3 reject a snapshot
-     * that has no log position.
-     */
-    public static void completeCopy(Path copy) throws IOException {
-        if (DatabaseHeader.isBlank(copy)) {
-            try (Connection connection = DatabaseCopies.openDurably(copy)) {
-                CommitGroupTable.createIfBlank(connection);
-            } catch (SQLException e) {
-                throw StorageException.of("completing the database copy " + copy, e);
-            }
-        }
+        StatementApplier.execute(writer, group);
+        var unused = pages.commitInSqlite(() -> {
+            published.accept(StatementApplier.commit(writer, group, index, term));
+            return true;
+        });
     }
 
     /**

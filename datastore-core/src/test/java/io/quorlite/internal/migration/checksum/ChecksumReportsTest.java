@@ -1,4 +1,4 @@
-package io.quorlite.internal.system;
+package io.quorlite.internal.migration.checksum;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

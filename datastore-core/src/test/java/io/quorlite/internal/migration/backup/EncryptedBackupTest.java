@@ -1,4 +1,4 @@
-package io.quorlite.internal.backup;
+package io.quorlite.internal.migration.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -6,6 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorlite.backup.DamagedBackupException;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.internal.backup.BackupFiles;
+import io.quorlite.internal.backup.BackupMetadata;
+import io.quorlite.internal.backup.Passphrase;
+import io.quorlite.internal.backup.WrongPassphraseException;
 import io.quorlite.internal.storage.sqlite.Throttle;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.Op;

@@ -1,6 +1,10 @@
-package io.quorlite.internal.backup;
+package io.quorlite.internal.migration.backup;
 
 import io.quorlite.backup.DamagedBackupException;
+import io.quorlite.internal.backup.BackupFiles;
+import io.quorlite.internal.backup.PackedHeader;
+import io.quorlite.internal.backup.Passphrase;
+import io.quorlite.internal.backup.WrongPassphraseException;
 import io.quorlite.internal.storage.sqlite.DatabaseCopies;
 import io.quorlite.internal.storage.sqlite.Throttle;
 import java.io.BufferedInputStream;
@@ -30,7 +34,7 @@ public final class EncryptedBackup {
     }
 
     /** Returns the size of the complete file that starts with {@code header}. */
-    static long fileBytes(EncryptionHeader header) {
+    public static long fileBytes(EncryptionHeader header) {
         long chunks = (header.length() + CHUNK_BYTES - 1) / CHUNK_BYTES;
         return header.bytes().length + header.length() + chunks * ChunkCipher.TAG_BYTES;
     }

@@ -1,7 +1,6 @@
-package io.quorlite.internal.sql.legacy;
+package io.quorlite.internal.sql.statement;
 
 import io.quorlite.internal.sql.common.CommitGroupPosition;
-import io.quorlite.internal.sql.statement.ReservedNames;
 import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
 import io.quorlite.internal.storage.sqlite.SqliteDatabase;
 import java.sql.Connection;
@@ -67,7 +66,7 @@ public final class CommitGroupTable {
     }
 
     /** Stores the position as part of the open SQLite transaction. */
-    static void write(Connection connection, CommitGroupPosition position) throws SQLException {
+    public static void write(Connection connection, CommitGroupPosition position) throws SQLException {
         try (PreparedStatement write = connection.prepareStatement(
                 "UPDATE " + NAME + " SET sequence = ?, hash = ?, applied_index = ?, applied_term = ?")) {
             write.setLong(1, position.sequence());

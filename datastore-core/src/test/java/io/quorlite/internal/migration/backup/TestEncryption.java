@@ -1,5 +1,7 @@
-package io.quorlite.internal.backup;
+package io.quorlite.internal.migration.backup;
 
+import io.quorlite.internal.backup.BackupFiles;
+import io.quorlite.internal.backup.Passphrase;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;

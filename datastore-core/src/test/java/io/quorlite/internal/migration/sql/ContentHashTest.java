@@ -1,7 +1,8 @@
-package io.quorlite.internal.kvstore;
+package io.quorlite.internal.migration.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorlite.internal.kvstore.StoreFixture;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;

@@ -1,18 +1,16 @@
-package io.quorlite.internal.storage.directory;
+package io.quorlite.internal.migration.checksum;
 
 import io.quorlite.internal.command.Command;
 import io.quorlite.internal.command.CommandCodec;
 import io.quorlite.internal.command.Proposal;
 import io.quorlite.internal.command.SqlEntry;
 import io.quorlite.internal.kvstore.file.StoreFile;
-import io.quorlite.internal.membership.Feature;
-import io.quorlite.internal.membership.VersionRecords;
 import io.quorlite.internal.raft.StoppedMember;
 import io.quorlite.internal.sql.storage.SqlFile;
+import io.quorlite.internal.storage.directory.DataDirectory;
 import io.quorlite.internal.storage.sqlite.DatabaseFiles;
 import io.quorlite.internal.storage.sqlite.StorageException;
 import io.quorlite.internal.support.Loggers;
-import io.quorlite.internal.system.ChecksumReports;
 import io.quorlite.internal.system.DatabaseBackup;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.system.SystemRecord;
@@ -27,7 +25,7 @@ import org.slf4j.Logger;
  * The step of a recovery that gives checksums to the SQL databases that release 0.5 or earlier restored. The survivor
  * has the only replica, so the conversion needs no log entry, and no finalized upgrade. Idempotent.
  */
-final class SurvivorChecksums {
+public final class SurvivorChecksums {
     private static final Logger log = Loggers.getLogger(SurvivorChecksums.class);
 
     private final Map<Long, Long> groupCounts; // of the databases that the rest of the log does not change
@@ -39,9 +37,9 @@ final class SurvivorChecksums {
     }
 
     /** Converts the databases. A database that differs from any member's report is left to the vote after the start. */
-    static void add(DataDirectory data, StoppedMember member, long appliedIndex) throws IOException {
+    public static void add(DataDirectory data, StoppedMember member, long appliedIndex) throws IOException {
         List<SystemRecord> records = StoreFile.recordsOfStopped(data.database());
-        if (records == null || records.stream().noneMatch(SurvivorChecksums::enablesPages)) {
+        if (records == null) {
             return;
         }
         SurvivorChecksums step = new SurvivorChecksums(records);
@@ -59,11 +57,6 @@ final class SurvivorChecksums {
                         e.getMessage());
             }
         });
-    }
-
-    private static boolean enablesPages(SystemRecord record) {
-        return record.name().equals(VersionRecords.VERSION)
-                && Feature.PAGE_REPLICATION.isIn(VersionRecords.decode(record));
     }
 
     private void noteEntry(long term, byte[] entry) {
