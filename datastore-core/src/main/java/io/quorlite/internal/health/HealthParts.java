@@ -39,8 +39,6 @@ public record HealthParts(
         CorruptRows corruptRows,
         LocalAlarms localAlarms,
         Alarms alarms) {
-    /** The suffix that the member's status appends to the name of an alarm that stays raised until it is disarmed. */
-    private static final String UNTIL_DISARMED = " until disarmed";
 
     /** The bytes that an SQL statement is assumed to add, since its real growth is unknown until it has run. */
     private static final long SQL_GROWTH = 64 << 10;
@@ -150,12 +148,12 @@ public record HealthParts(
 
     /** Returns all active alarms as text for the member's status. */
     public List<String> alarmTexts() {
-        List<String> texts = localAlarms.texts();
+        List<ActiveAlarm> active = localAlarms.active();
         for (Alarm.Type type : Alarm.Type.values()) {
             if (alarms.isRaised(type)) {
-                texts.add(type + UNTIL_DISARMED);
+                active.add(ActiveAlarm.raised(type));
             }
         }
-        return List.copyOf(texts);
+        return active.stream().map(ActiveAlarm::text).toList();
     }
 }

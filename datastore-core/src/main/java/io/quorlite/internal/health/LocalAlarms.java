@@ -22,36 +22,31 @@ record LocalAlarms(
         FullDisks fullDisks,
         CorruptRows corruptRows,
         NodeFailure failure) {
-    /**
-     * The alarm text while this member's database is corrupt or diverged and is waiting to be replaced by the leader's
-     * snapshot.
-     */
-    private static final String REBUILDING = Type.CORRUPT + " rebuilding";
 
     /**
      * Returns the active alarms as text. Each starts with the name of its {@link Type}, optionally followed by a
      * detail.
      */
-    List<String> texts() {
-        List<String> alarms = new ArrayList<>();
+    List<ActiveAlarm> active() {
+        List<ActiveAlarm> alarms = new ArrayList<>();
         if (quota.isExhausted(state.size().inUseBytes())) {
-            alarms.add(Type.NOSPACE.name());
+            alarms.add(ActiveAlarm.QUOTA);
         }
         if (index.isExhausted()) {
-            alarms.add(Type.NOSPACE + " heap");
+            alarms.add(ActiveAlarm.HEAP);
         }
         if (disk.status().isFull() || fullDisks.isQuorumFull()) {
-            alarms.add(DiskSpace.ALARM);
+            alarms.add(ActiveAlarm.DISK);
         }
         if (failure.isCorrupt() || corruptRows.any()) {
-            alarms.add(Type.CORRUPT.name());
+            alarms.add(ActiveAlarm.CORRUPT);
         } else if (state.outOfService() != null) {
-            alarms.add(REBUILDING);
+            alarms.add(ActiveAlarm.REBUILDING);
         }
         return alarms;
     }
 
     Set<Type> types() {
-        return texts().stream().map(alarm -> Type.valueOf(alarm.split(" ")[0])).collect(Collectors.toUnmodifiableSet());
+        return active().stream().map(ActiveAlarm::type).collect(Collectors.toUnmodifiableSet());
     }
 }

@@ -21,8 +21,6 @@ import org.slf4j.Logger;
  * <p>Between two polls it counts the bytes of accepted writes, so that a burst cannot overshoot the limit.
  */
 public final class DiskSpace {
-    /** The name of the alarm for a full disk: etcd's alarm type, followed by the cause. */
-    public static final String ALARM = "NOSPACE disk";
 
     /** The write amplification: a write goes to the Raft log, SQLite's WAL and the database file. */
     private static final int WRITE_AMPLIFICATION = 3;

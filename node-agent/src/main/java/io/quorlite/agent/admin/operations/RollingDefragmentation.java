@@ -5,6 +5,7 @@ import io.quorlite.node.internal.admin.client.AdminClient;
 import io.quorlite.node.internal.admin.routes.DefragRoute;
 import io.quorlite.node.internal.admin.routes.DefragRoute.DefragRequest;
 import io.quorlite.node.internal.admin.routes.DefragRoute.DefragResult;
+import io.quorlite.node.internal.admin.api.MemberState;
 import io.quorlite.node.internal.host.config.Sizes;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ExitCode;
@@ -57,7 +58,7 @@ public record RollingDefragmentation(
             if (next.isEmpty()) {
                 return done;
             }
-            if (worked && !next.get().state().equals("down")) {
+            if (worked && next.get().state() != MemberState.DOWN) {
                 pause(between);
                 worked = false;
                 next = next(seen); // the leader may have changed during the pause
@@ -67,7 +68,7 @@ public record RollingDefragmentation(
             }
             MemberStatus member = next.get();
             seen.add(member.id());
-            if (member.state().equals("down")) {
+            if (member.state() == MemberState.DOWN) {
                 done.add(report(new Member(member.name(), null, null, false, "skipped because the node is down")));
                 continue;
             }

@@ -35,7 +35,7 @@ public final class MembersCommand extends AgentCommand {
                         member.id(),
                         member.name(),
                         role,
-                        member.state(),
+                        member.state().text(),
                         member.peerAddress(),
                         member.clientUrlsText(),
                         member.adminAddress() == null ? "-" : member.adminAddress(),
@@ -44,7 +44,7 @@ public final class MembersCommand extends AgentCommand {
                                 : member.failureDomain(),
                         String.valueOf(member.weight()));
             } else {
-                table.row(member.id(), member.name(), role, member.state(), member.peerAddress());
+                table.row(member.id(), member.name(), role, member.state().text(), member.peerAddress());
             }
         }
         out().print(table);

@@ -5,6 +5,7 @@ import io.quorlite.node.internal.admin.api.ClusterStatus;
 import io.quorlite.node.internal.admin.api.DatabaseSummary;
 import io.quorlite.node.internal.admin.api.MemberStatus;
 import io.quorlite.node.internal.admin.api.SqlQuotaUsage;
+import io.quorlite.node.internal.admin.api.MemberState;
 import io.quorlite.node.internal.cluster.pki.LeafIdentity;
 import io.quorlite.node.internal.data.backup.BackupStatus;
 import io.quorlite.node.internal.data.backup.continuous.ContinuousStatus;
@@ -138,8 +139,7 @@ public final class StatusTable {
         }
         if (voters > 2
                 && !status.hasNoLeader()
-                && status.members().stream()
-                        .anyMatch(one -> one.isVoter() && one.state().equals("degraded"))) {
+                && status.members().stream().anyMatch(one -> one.isVoter() && one.state() == MemberState.DEGRADED)) {
             return "not all of " + voters + " voters can serve, tolerates 0 failures";
         }
         if (voters > 2) {
@@ -181,7 +181,7 @@ public final class StatusTable {
             return ""; // the summary line already explains why the cluster is not highly available
         }
         List<MemberStatus> voters = status.members().stream()
-                .filter(member -> member.isVoter() && !member.state().equals("down"))
+                .filter(member -> member.isVoter() && member.state() != MemberState.DOWN)
                 .toList();
         TreeMap<String, Integer> byDomain = new TreeMap<>();
         voters.forEach(voter -> byDomain.merge(Objects.requireNonNullElse(voter.failureDomain(), ""), 1, Integer::sum));
@@ -290,7 +290,7 @@ public final class StatusTable {
 
     private static String state(MemberStatus member) {
         Long down = member.downMillis();
-        return member.state()
+        return member.state().text()
                 + (down == null
                         ? ""
                         : " " + DurationText.format(Duration.ofMillis(down)).replace(" ", ""));

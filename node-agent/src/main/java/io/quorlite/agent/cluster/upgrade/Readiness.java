@@ -3,6 +3,7 @@ package io.quorlite.agent.cluster.upgrade;
 import io.quorlite.members.Release;
 import io.quorlite.node.internal.admin.api.ClusterStatus;
 import io.quorlite.node.internal.admin.api.MemberStatus;
+import io.quorlite.node.internal.admin.api.MemberState;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -32,9 +33,10 @@ final class Readiness {
 
     private static Optional<String> obstacle(MemberStatus member, Predicate<String> acceptsConnections) {
         String name = member.name();
-        boolean unknown = member.state().equals("unknown");
+        boolean unknown = member.state() == MemberState.UNKNOWN;
         if (unknown ? !acceptsConnections.test(member.peerAddress()) : !member.isHealthy()) {
-            return Optional.of(name + " is " + (unknown ? "down" : member.state()) + ": " + member.message());
+            return Optional.of(
+                    name + " is " + (unknown ? MemberState.DOWN : member.state()).text() + ": " + member.message());
         }
         if (member.role().equals("joining")) {
             return Optional.of(name + " is joining");

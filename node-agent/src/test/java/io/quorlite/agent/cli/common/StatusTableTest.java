@@ -8,6 +8,7 @@ import io.quorlite.node.internal.admin.api.ClusterStatus;
 import io.quorlite.node.internal.admin.api.DatabaseSummary;
 import io.quorlite.node.internal.admin.api.MemberStatus;
 import io.quorlite.node.internal.admin.api.SqlQuotaUsage;
+import io.quorlite.node.internal.admin.api.MemberState;
 import io.quorlite.node.internal.data.backup.BackupStatus;
 import java.time.Duration;
 import java.time.Instant;
@@ -35,7 +36,7 @@ class StatusTableTest {
                 "voter",
                 leader,
                 false,
-                "healthy",
+                MemberState.HEALTHY,
                 null,
                 "10.0.0.1" + number + ":2380",
                 List.of("https://10.0.0.1" + number + ":2379"),
@@ -63,7 +64,7 @@ class StatusTableTest {
                 "voter",
                 false,
                 false,
-                "down",
+                MemberState.DOWN,
                 4_200L,
                 "10.0.0.1" + number + ":2380",
                 List.of(),

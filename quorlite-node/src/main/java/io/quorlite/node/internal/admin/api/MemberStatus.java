@@ -9,7 +9,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @param role {@code voter}, {@code standby} (a learner that is preferred for promotion), {@code spare} (any other
  *     learner), or {@code joining} until the first role is assigned
- * @param state {@code healthy}, {@code degraded}, {@code down} or {@code unknown}
  * @param downMillis the time since the leader last heard from a member that is down
  * @param lagEntries the number of committed entries that the member has not applied; for a member that does not
  *     respond, the number that it has not received
@@ -25,7 +24,7 @@ public record MemberStatus(
         String role,
         boolean leader,
         boolean learner,
-        String state,
+        MemberState state,
         @Nullable Long downMillis,
         String peerAddress,
         List<String> clientUrls,
@@ -106,6 +105,6 @@ public record MemberStatus(
     }
 
     public boolean isHealthy() {
-        return state.equals("healthy");
+        return state == MemberState.HEALTHY;
     }
 }

@@ -1,5 +1,6 @@
 package io.quorlite.node.internal.admin.status;
 
+import io.quorlite.node.internal.admin.api.MemberState;
 import io.quorlite.node.internal.admin.api.ClusterStatus;
 import io.quorlite.node.internal.admin.api.ClusterStatus.Warning;
 import io.quorlite.node.internal.data.backup.BackupStatus;
@@ -91,8 +92,7 @@ final class BackupWarnings {
                             + ". Check the connection from " + backup.node() + " to " + backup.target());
         }
         boolean uploaderRuns = status.members().stream()
-                .anyMatch(member ->
-                        member.name().equals(backup.node()) && !member.state().equals("down"));
+                .anyMatch(member -> member.name().equals(backup.node()) && member.state() != MemberState.DOWN);
         return uploaderRuns || status.revision() <= backup.revision()
                 ? null
                 : new Warning(

@@ -1,8 +1,10 @@
 package io.quorlite.node.internal.admin.status;
 
-import io.quorlite.datastore.DatabaseStatus;
+import io.quorlite.node.internal.admin.api.MemberState;
+import io.quorlite.internal.health.ActiveAlarm;
 import io.quorlite.internal.membership.roles.Candidacy.Rank;
 import io.quorlite.internal.membership.roles.MemberAttributes;
+import io.quorlite.members.Alarm;
 import io.quorlite.node.internal.admin.api.ClusterStatus;
 import io.quorlite.node.internal.admin.api.ClusterStatus.Quorum;
 import io.quorlite.node.internal.admin.api.ClusterStatus.Warning;
@@ -17,7 +19,6 @@ import io.quorlite.node.internal.host.config.DurationText;
 import io.quorlite.replication.Member;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -31,21 +32,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Aggregates the members' status responses into the cluster's status and health. Does no I/O. */
 final class ClusterSummary {
-    /** The suffix that a node's status appends to the name of an alarm that an operator must clear. */
-    private static final String UNTIL_DISARMED = " until disarmed";
-
-    /** The alarm text in the status of a member whose corrupt data is being replaced by a snapshot. */
-    private static final String REBUILDING = "CORRUPT rebuilding";
-
-    /** A member counts as reachable if the leader has heard from it within this time. */
-    private static final long UNREACHABLE_MILLIS = 2_000;
-
-    /** A member rejects writes while more committed entries than this wait to be applied. */
-    private static final long APPLY_LAG_MAX = 5_000;
-
-    private static final Duration CERTIFICATE_WARNING = Duration.ofDays(14);
-
-    private static final Duration CA_WARNING = Duration.ofDays(60);
 
     private ClusterSummary() {}
 
@@ -137,8 +123,9 @@ final class ClusterSummary {
                 .toList();
         List<MemberStatus> voters =
                 members.stream().filter(member -> !member.learner()).toList();
-        int healthy = (int)
-                voters.stream().filter(voter -> !voter.state().equals("down")).count();
+        int healthy = (int) voters.stream()
+                .filter(voter -> voter.state() != MemberState.DOWN)
+                .count();
         Quorum quorum = new Quorum(voters.size(), healthy, voters.size() / 2 + 1);
         int tolerance = partial.tolerance(dependable(voters, known, responses, local), quorum.needed());
         List<String> alarms = alarms(responses);
@@ -176,11 +163,11 @@ final class ClusterSummary {
                         leader == null ? local : leader,
                         statuses),
                 backup,
-                degraded(
+                ClusterProblem.of(
                         members,
                         new RestartAdvice(known, statuses),
                         quorum,
-                        alarms,
+                        ActiveAlarm.in(alarms),
                         partial.cause() != null ? partial.cause() : PartialFailures.cutLink(local, members, responses),
                         leader != null,
                         DiskSpaceWarnings.degraded(responses.values()),
@@ -199,7 +186,7 @@ final class ClusterSummary {
      */
     private static List<String> dependable(
             List<MemberStatus> voters, List<KnownMember> known, Map<Long, MemberResponse> responses, NodeStatus local) {
-        if (local.leaderId() == null || local.alarms().contains("CORRUPT" + UNTIL_DISARMED)) {
+        if (local.leaderId() == null || ActiveAlarm.in(local.alarms()).contains(ActiveAlarm.RAISED_CORRUPT)) {
             return List.of(); // without a leader or with a CORRUPT alarm, all writes are rejected
         }
         Set<String> corrupt = known.stream()
@@ -207,7 +194,7 @@ final class ClusterSummary {
                 .map(one -> NodeRecord.hex(one.member().id()))
                 .collect(Collectors.toSet());
         return voters.stream()
-                .filter(voter -> !voter.state().equals("down") && !Boolean.TRUE.equals(voter.copying()))
+                .filter(voter -> voter.state() != MemberState.DOWN && !Boolean.TRUE.equals(voter.copying()))
                 .filter(voter -> {
                     MemberResponse response =
                             responses.getOrDefault(Long.parseUnsignedLong(voter.id(), 16), MemberResponse.NOT_ASKED);
@@ -221,15 +208,10 @@ final class ClusterSummary {
 
     private static boolean serves(NodeStatus status) {
         return status.leaderId() != null
-                && status.alarms().stream().noneMatch(alarm -> alarm.startsWith("CORRUPT"))
+                && ActiveAlarm.in(status.alarms()).stream().noneMatch(alarm -> alarm.type() == Alarm.Type.CORRUPT)
                 && DiskSpaceWarnings.message(status) == null
                 && PartialFailures.stall(status) == null
                 && status.ready();
-    }
-
-    private static boolean isFarBehind(NodeStatus status) {
-        return !status.ready()
-                && status.position().commitIndex() - status.position().appliedIndex() > APPLY_LAG_MAX;
     }
 
     /** Returns the status of the self-declared leader with the highest term, or null if there is none. */
@@ -269,7 +251,7 @@ final class ClusterSummary {
         NodeStatus status = response.status();
         NodeRecord nodeRecord = known.nodeRecord();
         NodeStatus.Progress progress = progress(leader, id);
-        Health health = health(known, response, progress, leader, all.size() - 1, partial);
+        MemberHealth health = MemberHealth.of(known, response, progress, leader, all.size() - 1, partial);
         boolean leads = leader != null ? leader.id().equals(id) : id.equals(local.leaderId());
         return new MemberStatus(
                 id,
@@ -278,7 +260,7 @@ final class ClusterSummary {
                 leads,
                 member.learner(),
                 health.state(),
-                progress == null || !health.state().equals("down") ? null : progress.silentMillis(),
+                progress == null || health.state() != MemberState.DOWN ? null : progress.silentMillis(),
                 member.peerAddress().toString(),
                 member.clientUrls(),
                 nodeRecord == null ? null : nodeRecord.admin(),
@@ -329,120 +311,6 @@ final class ClusterSummary {
                 : known.attributes().label().name().toLowerCase(Locale.ROOT);
     }
 
-    private record Health(String state, String message) {}
-
-    private static final Health BEING_REBUILT = new Health(
-            "degraded",
-            "its data is corrupt and is being replaced by a snapshot from another node; it votes but"
-                    + " serves no requests");
-
-    private static Health withoutAdminApi(MemberResponse response) {
-        return new Health("degraded", "replicating, but its admin API is not reachable: " + response.failure());
-    }
-
-    private static Health health(
-            KnownMember known,
-            MemberResponse response,
-            NodeStatus.@Nullable Progress progress,
-            @Nullable NodeStatus leader,
-            int peers,
-            PartialFailures partial) {
-        NodeStatus status = response.status();
-        if (status != null) {
-            String disk = DiskSpaceWarnings.message(status);
-            if (disk != null) {
-                return new Health("degraded", disk);
-            }
-            if (status.alarms().contains(REBUILDING)) {
-                return BEING_REBUILT;
-            }
-            if (status.alarms().contains("CORRUPT")) {
-                List<String> rows = status.corruptionOrUnknown().rows();
-                return new Health(
-                        "degraded",
-                        "reads of its corrupt data fail" + (rows.isEmpty() ? "" : " (" + String.join(", ", rows) + ")")
-                                + ". " + status.corruptionOrUnknown().advice());
-            }
-            if (!status.alarms().isEmpty()) {
-                return new Health("degraded", "alarm: " + String.join(", ", status.alarms()));
-            }
-            String stall = PartialFailures.stall(status);
-            String link = partial.link(status);
-            if (stall != null) {
-                return new Health("degraded", stall);
-            }
-            if (status.leaderId() == null) {
-                return new Health("degraded", "running, but has no leader" + (link == null ? "" : ", and " + link));
-            }
-            if (isFarBehind(status)) {
-                return new Health(
-                        "degraded",
-                        "serves no requests until it has applied "
-                                + (status.position().commitIndex()
-                                        - status.position().appliedIndex()) + " committed entries");
-            }
-            List<String> needingSnapshot = status.databasesOrNone().stream()
-                    .filter(DatabaseStatus::needsCopy)
-                    .map(DatabaseStatus::name)
-                    .toList();
-            if (!needingSnapshot.isEmpty()) {
-                return new Health(
-                        "degraded",
-                        (peers > 0
-                                        ? "serves all data except these SQL databases, which are being replaced by a snapshot from"
-                                                + " another node: "
-                                        : "serves all data except these corrupt SQL databases: ")
-                                + String.join(", ", needingSnapshot)
-                                + (peers > 0
-                                        ? ". If that persists, no replica may have a majority; see the node's log"
-                                        : ". " + status.corruptionOrUnknown().advice()));
-            }
-            List<String> suspended = status.databasesOrNone().stream()
-                    .filter(DatabaseStatus::lacksRoom)
-                    .map(DatabaseStatus::name)
-                    .toList();
-            if (!suspended.isEmpty()) {
-                return new Health(
-                        "degraded",
-                        "serves all data except these SQL databases, which are suspended because its disk is full"
-                                + " (they resume automatically after space is freed) or an error occurred, or which a hung statement impairs (see its log): "
-                                + String.join(", ", suspended));
-            }
-            if (progress != null && progress.copying()) {
-                return new Health(status.ready() ? "healthy" : "degraded", "receiving a snapshot");
-            }
-            if (link != null) {
-                return new Health("degraded", link);
-            }
-            if (!response.failure().isEmpty()) {
-                return withoutAdminApi(response);
-            }
-            return status.ready()
-                    ? new Health("healthy", known(peers))
-                    : new Health("degraded", "serves no requests: a linearizable read did not finish within a second");
-        }
-        boolean heard =
-                progress != null && progress.silentMillis() != null && progress.silentMillis() < UNREACHABLE_MILLIS;
-        if (known.damaged() && (heard || leader == null)) {
-            return BEING_REBUILT; // a member that is rebuilt at startup does not serve its admin API yet
-        }
-        if (heard) {
-            return response.failure().isEmpty() ? new Health("healthy", known(peers)) : withoutAdminApi(response);
-        }
-        if (!response.failure().isEmpty()) {
-            return new Health("down", "not reachable: " + response.failure());
-        }
-        return leader != null && progress != null
-                ? new Health("down", "not responding to the leader")
-                : new Health("unknown", "its state is unknown because it has no admin API to query");
-    }
-
-    private static String known(int peers) {
-        return peers == 0
-                ? "Healthy, single-node cluster"
-                : "Healthy with " + peers + (peers == 1 ? " known peer" : " known peers");
-    }
-
     private static List<String> alarms(Map<Long, MemberResponse> responses) {
         return responses.values().stream()
                 .map(MemberResponse::status)
@@ -453,7 +321,6 @@ final class ClusterSummary {
                 .toList();
     }
 
-    /** @param renews whether the nodes renew their own certificates, which those without an admin port do not */
     private static List<Warning> warnings(
             Quorum quorum, List<MemberStatus> members, boolean renews, Instant caExpiry, Instant now) {
         List<Warning> warnings = new ArrayList<>();
@@ -461,101 +328,7 @@ final class ClusterSummary {
             warnings.add(new Warning(
                     "W-TWO-VOTERS", "2 voters tolerate 0 failures: losing either stops writes. Add one more node."));
         }
-        if (caExpiry.minus(CA_WARNING).isBefore(now)) {
-            warnings.add(
-                    new Warning(
-                            "W-AUTHORITY",
-                            "the cluster's CA certificate " + (caExpiry.isBefore(now) ? "expired" : "expires")
-                                    + " at " + caExpiry
-                                    + "; no certificate that it issued is valid after that. Unless this node's clock is wrong, rotate the CA: node-agent certs rotate-ca"));
-        }
-        for (MemberStatus member : members) {
-            Duration left = left(member.certNotAfter(), now);
-            if (!renews && left != null && left.compareTo(CERTIFICATE_WARNING) < 0) {
-                warnings.add(new Warning(
-                        "W-CERTIFICATE",
-                        "a certificate of " + member.name()
-                                + (left.isNegative() ? " has expired" : " expires in " + DurationText.format(left))
-                                + ". Replace the files that its launcher supplies, for example with 'kubeadm certs"
-                                + " renew'; no restart is needed."));
-            } else if (left != null && left.isNegative()) {
-                warnings.add(new Warning(
-                        "W-CERTIFICATE",
-                        "the certificate of " + member.name()
-                                + " has expired: clients and nodes of older versions reject it. It is renewed automatically"
-                                + " when that node reaches a leader."));
-            } else if (left != null && left.compareTo(CERTIFICATE_WARNING) < 0 && left.toHours() > 1) {
-                warnings.add(new Warning(
-                        "W-CERTIFICATE",
-                        "the certificate of " + member.name() + " expires in " + DurationText.format(left)
-                                + " and has not been renewed"));
-            }
-        }
+        warnings.addAll(CertificateWarnings.of(members, renews, caExpiry, now));
         return warnings;
-    }
-
-    static @Nullable Duration left(@Nullable String end, Instant now) {
-        try {
-            return end == null ? null : Duration.between(now, Instant.parse(end));
-        } catch (DateTimeParseException e) {
-            return null; // a node of another version may use a different time format
-        }
-    }
-
-    private static @Nullable String degraded(
-            List<MemberStatus> members,
-            RestartAdvice restart,
-            Quorum quorum,
-            List<String> alarms,
-            @Nullable String partialFailure,
-            boolean anyMemberLeads,
-            @Nullable String fullDisks,
-            NodeStatus local,
-            @Nullable String notYetValid) {
-        List<String> down = members.stream()
-                .filter(member -> member.state().equals("down"))
-                .map(MemberStatus::name)
-                .toList();
-        boolean onlyHere = anyMemberLeads
-                && PartialFailures.stall(local)
-                        != null; // a stall on this node may hide an existing leader from this node
-        if (!quorum.holds() || (local.leaderId() == null && !onlyHere)) {
-            return restart.noLeader(members, quorum, partialFailure);
-        }
-        if (partialFailure != null) {
-            return partialFailure;
-        }
-        if (notYetValid != null) {
-            return notYetValid;
-        }
-        if (fullDisks != null) {
-            return fullDisks;
-        }
-        for (String alarm : alarms) {
-            if (alarm.endsWith(UNTIL_DISARMED)) {
-                return "the " + alarm.replace(UNTIL_DISARMED, "") + " alarm is raised: "
-                        + (alarm.startsWith("CORRUPT")
-                                ? "all writes are rejected"
-                                : "only writes that free space are accepted")
-                        + " until it is cleared. Fix the cause, then run: etcdctl alarm disarm";
-            }
-        }
-        if (alarms.contains("NOSPACE")) {
-            return "the storage quota is exhausted: only writes that free space are accepted. Delete"
-                    + " unneeded keys, then compact: node-agent compact; or raise storage.quotaBytes";
-        }
-        if (alarms.contains(HeapWarnings.ALARM)) {
-            return "the key index has reached its share of the heap, so only deletions and compactions are accepted. Delete keys and"
-                    + " run node-agent compact; if the alarm stays, write one key and compact again, which frees the"
-                    + " keys deleted last. Or raise NODE_AGENT_HEAP";
-        }
-        if (!down.isEmpty()) {
-            return restart.nodesDown(down, quorum);
-        }
-        return members.stream()
-                .filter(member -> member.state().equals("degraded"))
-                .map(member -> member.name() + ": " + member.message())
-                .findFirst()
-                .orElse(null);
     }
 }

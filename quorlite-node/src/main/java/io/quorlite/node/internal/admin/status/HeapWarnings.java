@@ -17,11 +17,6 @@ import java.util.Objects;
  * clients have met a limit. Does no I/O.
  */
 final class HeapWarnings {
-    /**
-     * The alarm text in the status of a member that rejects writes because its in-memory key index has reached its
-     * share of the Java heap.
-     */
-    static final String ALARM = "NOSPACE heap";
 
     private HeapWarnings() {}
 

@@ -1,5 +1,6 @@
 package io.quorlite.node.internal.admin.status;
 
+import io.quorlite.node.internal.admin.api.MemberState;
 import io.quorlite.node.internal.admin.api.MemberStatus;
 import io.quorlite.node.internal.admin.api.NodeStatus;
 import io.quorlite.node.internal.admin.api.NodeStatus.Impaired;
@@ -61,7 +62,7 @@ final class PartialFailures {
             NodeStatus local, List<MemberStatus> members, Map<Long, ClusterSummary.MemberResponse> responses) {
         for (MemberStatus member : members) {
             var response = responses.get(Long.parseUnsignedLong(member.id(), 16));
-            if (member.state().equals("down")
+            if (member.state() == MemberState.DOWN
                     && response != null
                     && !response.witness().isEmpty()) {
                 return member.name() + " runs and responds to " + response.witness() + ", but not to " + local.name()

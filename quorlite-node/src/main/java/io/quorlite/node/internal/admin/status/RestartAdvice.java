@@ -1,5 +1,6 @@
 package io.quorlite.node.internal.admin.status;
 
+import io.quorlite.node.internal.admin.api.MemberState;
 import io.quorlite.internal.support.Suggestion;
 import io.quorlite.node.internal.admin.api.ClusterStatus;
 import io.quorlite.node.internal.admin.api.ClusterStatus.Quorum;
@@ -53,15 +54,15 @@ final class RestartAdvice {
         List<MemberStatus> voters =
                 members.stream().filter(member -> !member.learner()).toList();
         String reachable = voters.stream()
-                .filter(member -> !member.state().equals("down"))
+                .filter(member -> member.state() != MemberState.DOWN)
                 .map(MemberStatus::name)
                 .collect(Collectors.joining(", "));
         String unreachable = voters.stream()
-                .filter(member -> member.state().equals("down"))
+                .filter(member -> member.state() == MemberState.DOWN)
                 .map(member -> member.name() + " (" + member.message().replace("not reachable: ", "") + ")")
                 .collect(Collectors.joining(", "));
         List<String> down = voters.stream()
-                .filter(member -> member.state().equals("down"))
+                .filter(member -> member.state() == MemberState.DOWN)
                 .map(MemberStatus::name)
                 .toList();
         return ClusterStatus.NO_LEADER + ": " + quorum.healthy() + " of " + quorum.voters() + " voters reachable"

@@ -1,5 +1,6 @@
 package io.quorlite.node.internal.admin.status;
 
+import io.quorlite.node.internal.admin.api.MemberState;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.datastore.IndexMemory;
@@ -205,7 +206,7 @@ class ClusterSummaryTest extends SummaryInputs {
                 .isEqualTo("losing one more node stops writes. Start n3: [on n3] node-agent start --data-dir /data/n3."
                         + " Only if n3 is permanently lost, remove and replace it:"
                         + " node-agent remove-node n3");
-        assertThat(cluster.members().get(2).state()).isEqualTo("down");
+        assertThat(cluster.members().get(2).state()).isEqualTo(MemberState.DOWN);
         assertThat(cluster.members().get(2).downMillis()).isEqualTo(4_000L);
         assertThat(cluster.members().get(2).lagEntries())
                 .as("what the leader knows")
@@ -317,7 +318,7 @@ class ClusterSummaryTest extends SummaryInputs {
         ClusterStatus cluster = summary(1, 1);
 
         assertThat(cluster.quorum().healthy()).isEqualTo(3);
-        assertThat(cluster.members().get(2).state()).isEqualTo("degraded");
+        assertThat(cluster.members().get(2).state()).isEqualTo(MemberState.DEGRADED);
         assertThat(cluster.degraded()).isEqualTo("n3: replicating, but its admin API is not reachable: timeout");
     }
 

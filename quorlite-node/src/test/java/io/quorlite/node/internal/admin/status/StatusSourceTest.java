@@ -1,5 +1,6 @@
 package io.quorlite.node.internal.admin.status;
 
+import io.quorlite.node.internal.admin.api.MemberState;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
@@ -94,7 +95,7 @@ class StatusSourceTest {
                 StatusSource status = new StatusSource(node(store, "127.0.0.1:1"), member -> foreign.local())) {
             MemberStatus member = status.cluster().members().get(0);
 
-            assertThat(member.state()).isEqualTo("down");
+            assertThat(member.state()).isEqualTo(MemberState.DOWN);
             assertThat(member.message())
                     .contains("another cluster", foreign.local().clusterId());
         }
