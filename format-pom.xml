@@ -23,7 +23,7 @@
         <groupId>com.diffplug.spotless</groupId><artifactId>spotless-maven-plugin</artifactId><version>3.12.0</version>
         <configuration>
           <java>
-            <includes><include>*/src/*/java/**/*.java</include><include>testing/*/src/*/java/**/*.java</include></includes>
+            <includes><include>*/src/*/java/**/*.java</include><include>clients/*/src/*/java/**/*.java</include><include>testing/*/src/*/java/**/*.java</include></includes>
             <palantirJavaFormat><version>2.103.0</version><formatJavadoc>true</formatJavadoc></palantirJavaFormat>
             <removeUnusedImports/>
             <formatAnnotations/>

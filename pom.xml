@@ -14,16 +14,16 @@
   </licenses>
 
   <modules>
-    <module>datastore-bom</module>
+    <module>dist/datastore-bom</module>
     <module>datastore-core/raft-engine</module>
-    <module>datastore-sql-protocol</module>
-    <module>datastore-jdbc</module>
-    <module>datastore-client</module>
+    <module>clients/datastore-sql-protocol</module>
+    <module>clients/datastore-jdbc</module>
+    <module>clients/datastore-client</module>
     <module>datastore-core</module>
-    <module>datastore-testkit</module>
+    <module>testing/datastore-testkit</module>
     <module>etcd-grpc-shim</module>
     <module>quorlite-node</module>
-    <module>quorlite-spring-boot-starter</module>
+    <module>clients/quorlite-spring-boot-starter</module>
     <module>node-agent</module>
   </modules>
 

@@ -21,6 +21,7 @@
   <dependencies>
     <!-- the generated etcd stubs, which drive both servers -->
     <dependency><groupId>io.quorlite</groupId><artifactId>etcd-grpc-shim</artifactId></dependency>
+    <dependency><groupId>io.quorlite</groupId><artifactId>datastore-client</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId></dependency>

@@ -23,8 +23,6 @@
   <dependencies>
     <dependency><groupId>io.quorlite</groupId><artifactId>datastore-core</artifactId></dependency>
     <dependency><groupId>io.quorlite</groupId><artifactId>datastore-sql-protocol</artifactId></dependency>
-    <!-- The server uses no class of the client. Applications of release 0.2 got jdbc:quorlite:// URLs through this dependency, so it stays at run time. -->
-    <dependency><groupId>io.quorlite</groupId><artifactId>datastore-client</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-protobuf</artifactId></dependency>
     <!-- gRPC reflection, for tools such as grpcurl -->
@@ -64,6 +62,7 @@
       <activation><property><name>!node.only</name></property></activation>
       <dependencies>
         <dependency><groupId>io.quorlite</groupId><artifactId>datastore-core</artifactId><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>io.quorlite</groupId><artifactId>datastore-client</artifactId><scope>test</scope></dependency>
         <dependency><groupId>io.quorlite</groupId><artifactId>datastore-testkit</artifactId><scope>test</scope></dependency>
         <dependency><groupId>io.quorlite</groupId><artifactId>datastore-sql-protocol</artifactId><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>io.quorlite</groupId><artifactId>datastore-jdbc</artifactId><type>test-jar</type><scope>test</scope></dependency>

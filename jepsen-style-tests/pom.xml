@@ -28,6 +28,7 @@
   <dependencies>
     <!-- the stubs generated from etcd's messages -->
     <dependency><groupId>io.quorlite</groupId><artifactId>etcd-grpc-shim</artifactId></dependency>
+    <dependency><groupId>io.quorlite</groupId><artifactId>datastore-client</artifactId><scope>runtime</scope></dependency>
     <!-- free ports for the processes that the harness starts -->
     <dependency><groupId>io.quorlite</groupId><artifactId>quorlite-test-support</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId></dependency>

@@ -76,6 +76,7 @@
       <activation><property><name>!node.only</name></property></activation>
       <dependencies>
         <dependency><groupId>io.quorlite</groupId><artifactId>datastore-core</artifactId><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>io.quorlite</groupId><artifactId>datastore-client</artifactId><scope>test</scope></dependency>
         <dependency><groupId>io.quorlite</groupId><artifactId>quorlite-test-support</artifactId><scope>test</scope></dependency>
         <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
         <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><scope>test</scope></dependency>

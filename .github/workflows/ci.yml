@@ -115,4 +115,4 @@ jobs:
           distribution: temurin
           java-version: "21"
       - shell: bash
-        run: ./mvnw -B -ntp package -Pfull -pl quorlite-spring-boot-starter -am -Dtest=StarterTest,PortabilityTest -Dsurefire.failIfNoSpecifiedTests=false
+        run: ./mvnw -B -ntp package -Pfull -pl :quorlite-spring-boot-starter -am -Dtest=StarterTest,PortabilityTest -Dsurefire.failIfNoSpecifiedTests=false

@@ -1,7 +1,6 @@
 package io.quorlite.agent.node;
 
 import io.quorlite.agent.observe.logging.AgentLogging;
-import io.quorlite.agent.observe.logging.JdkLogBridge;
 import io.quorlite.internal.raft.snapshot.SnapshotProgress;
 import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.internal.support.LogQueue;
@@ -40,6 +39,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.bridge.SLF4JBridgeHandler;
 
 /** Runs a node in the foreground, from startup until a stop request or a fatal error. */
 public final class RunningNode {
@@ -103,7 +103,8 @@ public final class RunningNode {
             throws IOException, InterruptedException {
         AgentLogging.setLevel(configuration);
         AgentLogging.setOrigin(settings.name(), "");
-        JdkLogBridge.install();
+        SLF4JBridgeHandler.removeHandlersForRootLogger();
+        SLF4JBridgeHandler.install();
         DataFolder folder = new DataFolder(settings.dataDirectory());
         AgentLogging.enableRotation(folder.log());
         DirectoryOwner.otherOwner(folder)

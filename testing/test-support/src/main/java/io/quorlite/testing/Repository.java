@@ -3,6 +3,7 @@ package io.quorlite.testing;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -15,12 +16,15 @@ public final class Repository {
 
     /** Returns the directories of the modules that have sources, including the test-only modules. */
     public static List<Path> modules() throws IOException {
-        try (Stream<Path> top = Files.list(ROOT);
-                Stream<Path> testing = Files.list(ROOT.resolve("testing"))) {
-            return Stream.concat(top, testing)
-                    .filter(module -> Files.isDirectory(module.resolve("src")))
-                    .toList();
+        List<Path> modules = new ArrayList<>();
+        for (String parent : List.of("", "clients", "testing")) {
+            try (Stream<Path> directories = Files.list(ROOT.resolve(parent))) {
+                directories
+                        .filter(module -> Files.isDirectory(module.resolve("src")))
+                        .forEach(modules::add);
+            }
         }
+        return modules;
     }
 
     private static Path findRoot() {

@@ -8,6 +8,8 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.zip.GZIPOutputStream;
+import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
+import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 
 /**
  * A collection of diagnostic text files about a node. If one file cannot be collected, the reason is recorded and the
@@ -63,12 +65,23 @@ public final class SupportBundle {
      * @param folder the top-level directory in the archive
      */
     public void writeTo(OutputStream out, String folder, Instant time) throws IOException {
-        try (TarWriter tar = new TarWriter(new GZIPOutputStream(out), time)) {
-            tar.file(folder + "/README.txt", contents(time).getBytes(StandardCharsets.UTF_8));
+        try (TarArchiveOutputStream tar = new TarArchiveOutputStream(new GZIPOutputStream(out), "UTF-8")) {
+            add(tar, folder + "/README.txt", contents(time), time);
             for (Map.Entry<String, String> file : files.entrySet()) {
-                tar.file(folder + "/" + file.getKey(), file.getValue().getBytes(StandardCharsets.UTF_8));
+                add(tar, folder + "/" + file.getKey(), file.getValue(), time);
             }
         }
+    }
+
+    private static void add(TarArchiveOutputStream tar, String name, String text, Instant time) throws IOException {
+        byte[] content = text.getBytes(StandardCharsets.UTF_8);
+        TarArchiveEntry entry = new TarArchiveEntry(name);
+        entry.setMode(0600);
+        entry.setSize(content.length);
+        entry.setModTime(time.toEpochMilli());
+        tar.putArchiveEntry(entry);
+        tar.write(content);
+        tar.closeArchiveEntry();
     }
 
     private String contents(Instant time) {

@@ -51,7 +51,8 @@ class DataFilesTest {
     @Test
     void onlyTheInspectionAndTheOwnersUseTheMarkers() throws IOException {
         List<String> violations = new ArrayList<>();
-        for (String module : List.of("datastore-core", "quorlite-node", "quorlite-spring-boot-starter", "node-agent")) {
+        for (String module :
+                List.of("datastore-core", "quorlite-node", "clients/quorlite-spring-boot-starter", "node-agent")) {
             for (Path file : Directories.files(ROOT.resolve(module).resolve("src/main/java"))) {
                 String source = Files.readString(file);
                 String name = String.valueOf(file.getFileName()).replace(".java", "");

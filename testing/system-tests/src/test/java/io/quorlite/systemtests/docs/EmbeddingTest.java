@@ -54,8 +54,11 @@ class EmbeddingTest {
                 .anyMatch(file -> file.endsWith("-sources.jar"))
                 .anyMatch(file -> file.endsWith("-javadoc.jar"));
         application.assertRuns(classPath);
-        for (String module :
-                List.of("datastore-core/raft-engine", "datastore-sql-protocol", "datastore-jdbc", "datastore-core")) {
+        for (String module : List.of(
+                "datastore-core/raft-engine",
+                "clients/datastore-sql-protocol",
+                "clients/datastore-jdbc",
+                "datastore-core")) {
             assertSameBytes(ROOT.resolve(module), clone.resolve(module));
         }
     }
@@ -99,8 +102,8 @@ class EmbeddingTest {
         List<Path> files = new ArrayList<>(List.of(ROOT.resolve("mvnw"), ROOT.resolve("LICENSE")));
         for (Path folder : List.of(
                 ROOT.resolve(".mvn"),
-                ROOT.resolve("datastore-sql-protocol/src/main"),
-                ROOT.resolve("datastore-jdbc/src/main"),
+                ROOT.resolve("clients/datastore-sql-protocol/src/main"),
+                ROOT.resolve("clients/datastore-jdbc/src/main"),
                 ROOT.resolve("datastore-core/src/main"))) {
             files.addAll(filesIn(folder, Integer.MAX_VALUE));
         }

@@ -75,7 +75,7 @@ class ReleaseFolderDocsIT {
 
         application.assertRuns(application.classPath(Files.writeString(project.resolve("pom.xml"), example)));
 
-        List<String> libraries = LIBRARY.matcher(Files.readString(ROOT.resolve("datastore-bom/pom.xml")))
+        List<String> libraries = LIBRARY.matcher(Files.readString(ROOT.resolve("dist/datastore-bom/pom.xml")))
                 .results()
                 .map(library -> library.group(1))
                 .toList();

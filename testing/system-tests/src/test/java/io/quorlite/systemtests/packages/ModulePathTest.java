@@ -56,7 +56,8 @@ class ModulePathTest {
         String modules = String.join(
                 File.pathSeparator,
                 Files.readString(ROOT.resolve("etcd-grpc-shim/target/runtime-dependencies.txt")),
-                jar("etcd-grpc-shim").toString());
+                jar("etcd-grpc-shim").toString(),
+                jar("clients/datastore-client").toString());
         Path classes = temp.resolve("classes");
         String[] javac = {
             "--module-path=" + modules,
@@ -95,8 +96,8 @@ class ModulePathTest {
 
     /** Returns the library's main jar, whose name ends with the version and has no classifier. */
     private static Path jar(String library) throws IOException {
-        try (DirectoryStream<Path> jars =
-                Files.newDirectoryStream(ROOT.resolve(library + "/target"), library + "-*{[0-9],-SNAPSHOT}.jar")) {
+        try (DirectoryStream<Path> jars = Files.newDirectoryStream(
+                ROOT.resolve(library + "/target"), Path.of(library).getFileName() + "-*{[0-9],-SNAPSHOT}.jar")) {
             return jars.iterator().next();
         }
     }

@@ -21,15 +21,16 @@ import java.util.zip.ZipOutputStream;
  * project's root, with the release on the class path.
  */
 public final class ApiBaseline {
+    /** The libraries' directories, each of which is named after its artifact. */
     public static final List<String> LIBRARIES = List.of(
             "datastore-core",
-            "datastore-sql-protocol",
-            "datastore-jdbc",
-            "datastore-client",
-            "datastore-testkit",
+            "clients/datastore-sql-protocol",
+            "clients/datastore-jdbc",
+            "clients/datastore-client",
+            "testing/datastore-testkit",
             "etcd-grpc-shim",
             "quorlite-node",
-            "quorlite-spring-boot-starter");
+            "clients/quorlite-spring-boot-starter");
 
     private static final Pattern API_CLASS =
             Pattern.compile("io/quorlite/(?!etcd/proto/|(.*/)?internal/)[\\w/$]+\\.class");
@@ -49,7 +50,8 @@ public final class ApiBaseline {
             Path jar = List.of(arguments).stream()
                     .skip(1)
                     .map(Path::of)
-                    .filter(file -> String.valueOf(file.getFileName()).startsWith(library + "-"))
+                    .filter(file -> String.valueOf(file.getFileName())
+                            .startsWith(Path.of(library).getFileName() + "-"))
                     .findFirst()
                     .orElseThrow(() -> new IllegalArgumentException(
                             "no argument is the JAR of " + library + "; pass all JARs of the release"));
