@@ -28,7 +28,10 @@
     <plugins>
       <!-- sources and Javadoc for library users -->
       <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-source-plugin</artifactId></plugin>
-      <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-javadoc-plugin</artifactId></plugin>
+      <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-javadoc-plugin</artifactId>
+        <!-- this library has no API package, and a repository requires a Javadoc jar -->
+        <configuration><excludePackageNames combine.self="override"/></configuration>
+      </plugin>
     </plugins>
   </build>
 

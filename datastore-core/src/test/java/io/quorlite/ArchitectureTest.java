@@ -32,11 +32,11 @@ import org.jspecify.annotations.NullMarked;
         importOptions = {ImportOption.DoNotIncludeTests.class, ArchitectureTest.ThisModule.class})
 class ArchitectureTest {
     private static final String[] DETERMINISTIC = packages(
-            "auth mvcc roles system internal.auth internal.mvcc internal.lease internal.command internal.system internal.membership.roles internal.statemachine");
+            "datastore.internal.auth mvcc roles system internal.auth internal.mvcc internal.lease internal.command internal.system internal.membership.roles internal.statemachine");
 
     private static final String MIGRATION = "io.quorlite.internal.migration..";
     private static final String[] PURE = packages(
-            "auth mvcc roles system internal.auth internal.mvcc internal.lease internal.command internal.system internal.membership.roles internal.integrity");
+            "datastore.internal.auth mvcc roles system internal.auth internal.mvcc internal.lease internal.command internal.system internal.membership.roles internal.integrity");
 
     /**
      * The packages that a low-level package may import, besides {@code support} and the API's value types. A name that
@@ -183,7 +183,7 @@ class ArchitectureTest {
             .should()
             .dependOnClassesThat()
             .haveNameMatching(
-                    "io\\.quorlite\\.datastore\\.(Accounts|Databases|Datastore|DatastoreCounts|Logins|MemberOrders|StoreClient)");
+                    "io\\.quorlite\\.datastore\\.(Databases|Datastore|MemberOrders|internal\\.(Accounts|DatastoreCounts|Logins|MemberDatabases|MembershipRequests|MemberStore|StoreClient))");
 
     /** Locks and elections are a client of the store, as they are in etcd. */
     @ArchTest
@@ -252,7 +252,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule componentsDoNotRequestTransfers = noClasses()
             .that()
-            .haveNameNotMatching(".*\\.(Datastore|MembershipRequestHandler|Handover|RaftReplication|RaftMember)")
+            .haveNameNotMatching(".*\\.(MemberStore|MembershipRequestHandler|Handover|RaftReplication|RaftMember)")
             .should()
             .accessTargetWhere(JavaAccess.Predicates.target(nameMatching("transferLeadership")));
 

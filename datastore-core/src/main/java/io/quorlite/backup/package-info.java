@@ -1,6 +1,6 @@
 /**
  * The metadata of backups, and the options, plan and progress of a restore. {@link io.quorlite.datastore.Datastore}
- * creates and restores backups; {@link io.quorlite.backup.BackupFile} inspects them.
+ * creates and restores backups.
  */
 @NullMarked
 package io.quorlite.backup;

@@ -131,36 +131,6 @@ public record DatastoreConfig(
         }
     }
 
-    DatastoreConfig withoutPeers(PeerAddress address, @Nullable Invitation joining) {
-        return new DatastoreConfig(
-                directory,
-                name,
-                clusterToken,
-                List.of(),
-                peerListen,
-                clientUrls,
-                electionTimeout,
-                requestTimeout,
-                quotaBytes,
-                requestBytesMax,
-                operationsMax,
-                applyLagMax,
-                readThreads,
-                logSegmentBytes,
-                logTailEntries,
-                snapshotEntries,
-                watchProgressInterval,
-                address,
-                joining,
-                peerSecurity,
-                roleTargets,
-                sqlQuotaBytes,
-                sqlOptions,
-                historyRetention,
-                existingCluster,
-                plaintextPeers);
-    }
-
     private static void requirePositive(String name, long value) {
         if (value <= 0) {
             throw new IllegalArgumentException(name + " must be positive: " + value);

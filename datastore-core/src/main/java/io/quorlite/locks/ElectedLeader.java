@@ -1,6 +1,6 @@
 package io.quorlite.locks;
 
-import io.quorlite.datastore.StoreClient;
+import io.quorlite.datastore.internal.StoreClient;
 import io.quorlite.locks.internal.QueueEntry;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.Op;

@@ -2,7 +2,7 @@ package io.quorlite.locks;
 
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.datastore.ReadLevel;
-import io.quorlite.datastore.StoreClient;
+import io.quorlite.datastore.internal.StoreClient;
 import io.quorlite.locks.internal.QueueEntry;
 import io.quorlite.mvcc.Compare;
 import io.quorlite.mvcc.Op;

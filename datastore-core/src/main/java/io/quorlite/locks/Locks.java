@@ -1,9 +1,10 @@
 package io.quorlite.locks;
 
-import io.quorlite.auth.Caller;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreException;
-import io.quorlite.datastore.StoreClient;
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.datastore.internal.StoreClient;
+import io.quorlite.datastore.internal.auth.Caller;
 import io.quorlite.locks.internal.HolderWatch;
 import io.quorlite.locks.internal.QueueEntry;
 import io.quorlite.locks.internal.WaitQueue;
@@ -41,7 +42,8 @@ public final class Locks {
 
     /** Returns the locks and elections of {@code store}, accessed as the embedding application. */
     public static Locks of(Datastore store) {
-        return new Locks(store.direct().client(Caller.HOST), store.client(Caller.HOST));
+        MemberStore member = MemberStore.of(store);
+        return new Locks(member.direct().client(Caller.HOST), member.client(Caller.HOST));
     }
 
     /** Grants a lease that is renewed until it is closed or lost. */

@@ -3,7 +3,7 @@ package io.quorlite.locks;
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.datastore.DatastoreException.Kind;
 import io.quorlite.datastore.LeaseStatus;
-import io.quorlite.datastore.StoreClient;
+import io.quorlite.datastore.internal.StoreClient;
 import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.internal.support.Loggers;
 import io.quorlite.locks.internal.LocalDeadline;

@@ -2,8 +2,8 @@ package io.quorlite.datastore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.auth.AuthState;
-import io.quorlite.auth.Caller;
+import io.quorlite.datastore.internal.auth.AuthState;
+import io.quorlite.datastore.internal.auth.Caller;
 import io.quorlite.internal.command.Command;
 import io.quorlite.internal.command.Proposal;
 import io.quorlite.internal.kv.failover.Failover;

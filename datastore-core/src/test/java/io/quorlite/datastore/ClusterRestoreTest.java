@@ -6,9 +6,10 @@ import static io.quorlite.testing.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorlite.backup.BackupFacts;
-import io.quorlite.backup.RestorePlan;
 import io.quorlite.datastore.DatastoreException.Kind;
+import io.quorlite.datastore.internal.BackupFacts;
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.datastore.internal.RestorePlan;
 import io.quorlite.internal.backup.BackupFiles;
 import io.quorlite.internal.backup.online.PreRestoreData;
 import io.quorlite.members.Release;
@@ -61,7 +62,7 @@ class ClusterRestoreTest {
 
     @Test
     void restoreReplacesDataOnAllMembersAndKeepsSystemRecords() throws Exception {
-        Datastore asked = cluster.member(cluster.follower());
+        MemberStore asked = cluster.member(cluster.follower());
         put(asked, "a", "1");
         get(asked.grantLease(7, 1_000));
         get(asked.put(new Op.Put(Bytes.utf8("leased"), Bytes.utf8("1"), 7, false, false, false)));
@@ -93,7 +94,7 @@ class ClusterRestoreTest {
         assertThat(get(asked.leaseTimeToLive(7, true)).keys()).containsExactly(Bytes.utf8("leased"));
         cluster.awaitEqual();
         cluster.awaitCompared(); // hashes from before the restore must not be compared
-        for (Datastore member : cluster.members()) {
+        for (MemberStore member : cluster.members()) {
             assertThat(member.system().get("kept")).isPresent();
             assertThat(member.system().list("restore/")).isEmpty();
         }
@@ -103,7 +104,7 @@ class ClusterRestoreTest {
 
     @Test
     void eachMemberKeepsRestorableBackupOfReplacedData() throws Exception {
-        Datastore asked = cluster.member(0);
+        MemberStore asked = cluster.member(0);
         put(asked, "a", "1");
         asked.backup(file);
         put(asked, "later", "1");
@@ -130,7 +131,7 @@ class ClusterRestoreTest {
 
     @Test
     void memberThatWasDownDuringRestoreCatchesUp() throws Exception {
-        Datastore asked = cluster.member(cluster.leader());
+        MemberStore asked = cluster.member(cluster.leader());
         put(asked, "a", "1");
         asked.backup(file);
         put(asked, "later", "1");
@@ -153,7 +154,7 @@ class ClusterRestoreTest {
 
     @Test
     void abortedRestoreLeavesNoStagedData() throws Exception {
-        Datastore asked = cluster.member(0);
+        MemberStore asked = cluster.member(0);
         put(asked, "a", "1");
         asked.backup(file);
         long revision = put(asked, "later", "1");
@@ -164,7 +165,7 @@ class ClusterRestoreTest {
                 }))
                 .hasMessage("the client is gone");
 
-        for (Datastore member : cluster.members()) {
+        for (MemberStore member : cluster.members()) {
             await("an end of it", () -> member.restoreProgress().isEmpty());
         }
         assertThat(get(asked.checkLinearizable())).isEqualTo(revision);
@@ -175,7 +176,7 @@ class ClusterRestoreTest {
     @Test
     void restoreContinuesAfterLeaderFailure() throws Exception {
         int leader = cluster.leader();
-        Datastore asked = cluster.member(cluster.follower());
+        MemberStore asked = cluster.member(cluster.follower());
         put(asked, "a", "1");
         asked.backup(file);
         put(asked, "later", "1");
@@ -189,7 +190,7 @@ class ClusterRestoreTest {
 
     @Test
     void restoresEtcdSnapshot() throws Exception {
-        Datastore asked = cluster.member(0);
+        MemberStore asked = cluster.member(0);
         put(asked, "a", "1");
         List<KeyValue> before = keys(asked);
         try (FileChannel snapshot = asked.openEtcdSnapshot(ReadLevel.LINEARIZABLE);
@@ -207,12 +208,12 @@ class ClusterRestoreTest {
     void restoringBackupOfAnotherClusterRequiresForce() throws Exception {
         Path other = temp.resolve("other.db");
         DatastoreConfig alone = DatastoreConfig.inDirectory(temp.resolve("single"));
-        try (Datastore single = Datastore.open(alone)) {
+        try (MemberStore single = MemberStore.open(alone)) {
             await("a leader", () -> single.status().replication().isLeader());
             put(single, "theirs", "1");
             single.backup(other);
         }
-        Datastore asked = cluster.member(0);
+        MemberStore asked = cluster.member(0);
         put(asked, "ours", "1");
 
         RestorePlan plan = asked.planRestore(BackupFiles.facts(other));
@@ -229,7 +230,7 @@ class ClusterRestoreTest {
 
         put(asked, "from three", "1");
         asked.backup(file);
-        try (Datastore single = Datastore.open(alone)) {
+        try (MemberStore single = MemberStore.open(alone)) {
             await("a leader", () -> single.status().replication().isLeader());
             single.restoreCluster(file, true, bytes -> {});
             assertThat(keys(single)).as("and back to one").isEqualTo(keys(asked));
@@ -241,7 +242,7 @@ class ClusterRestoreTest {
     void supersededPreflightFailsInsteadOfReportingMembersUnreachable() throws Exception {
         int away = cluster.follower();
         cluster.stop(away); // so that both preflights wait for this member
-        List<Datastore> asking = cluster.members();
+        List<MemberStore> asking = cluster.members();
         BackupFacts backup = new BackupFacts(0, 1, 1, 2);
         CompletableFuture<RestorePlan> first =
                 CompletableFuture.supplyAsync(() -> asking.get(0).planRestore(backup));
@@ -259,7 +260,7 @@ class ClusterRestoreTest {
 
     @Test
     void corruptOrOversizedBackupChangesNothing() throws Exception {
-        Datastore asked = cluster.member(0);
+        MemberStore asked = cluster.member(0);
         put(asked, "a", "1");
         asked.backup(file);
         long revision = put(asked, "later", "1");
@@ -277,7 +278,7 @@ class ClusterRestoreTest {
         assertThat(get(asked.checkLinearizable())).isEqualTo(revision);
     }
 
-    private static List<KeyValue> keys(Datastore store) throws Exception {
+    private static List<KeyValue> keys(MemberStore store) throws Exception {
         return get(store.range(Op.Range.of(KeyRange.all()), ReadLevel.LINEARIZABLE))
                 .kvs();
     }

@@ -6,6 +6,7 @@ import static io.quorlite.testing.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.members.Release;
 import io.quorlite.members.VersionSkewException;
 import io.quorlite.mvcc.Bytes;
@@ -33,19 +34,19 @@ class ClusterVersionTest {
     void newAndRestoredStoresStartAtCurrentVersion() throws Exception {
         Path backup = temp.resolve("backup");
         DatastoreConfig config = DatastoreConfig.inDirectory(temp.resolve("n1"));
-        try (Datastore store = Datastore.open(config)) {
+        try (MemberStore store = MemberStore.open(config)) {
             assertThat(store.version().isAtLeast(0, Release.THIS.minor())).isTrue();
             put(store, "key", "value");
             await("the record", () -> store.system().get(RECORD).isPresent());
             store.backup(backup);
         }
-        try (Datastore store = Datastore.open(config)) {
+        try (MemberStore store = MemberStore.open(config)) {
             assertThat(store.version().isAtLeast(0, Release.THIS.minor())).isTrue();
             get(store.finalizeUpgrade());
         }
         DatastoreConfig restored = DatastoreConfig.inDirectory(temp.resolve("n2"));
-        Datastore.restore(backup, restored);
-        try (Datastore store = Datastore.open(restored)) {
+        MemberStore.restore(backup, restored);
+        try (MemberStore store = MemberStore.open(restored)) {
             assertThat(store.version().isAtLeast(0, Release.THIS.minor())).isTrue();
         }
     }
@@ -54,11 +55,11 @@ class ClusterVersionTest {
     @Test
     void storeWithoutVersionRecordRisesToTheFloorAndThenAwaitsFinalization() throws Exception {
         DatastoreConfig config = DatastoreConfig.inDirectory(temp.resolve("n1"));
-        try (Datastore store = Datastore.open(config)) {
+        try (MemberStore store = MemberStore.open(config)) {
             await("its beginning", () -> Files.notExists(temp.resolve("n1/founding")));
             get(store.system().commit(new SystemTxn(List.of(), List.of(new SystemTxn.Change(RECORD, null)))));
         }
-        try (Datastore store = Datastore.open(config)) {
+        try (MemberStore store = MemberStore.open(config)) {
             get(store.databases().create("app"));
             await("the version record", () -> store.system().get(RECORD).isPresent());
             assertThat(store.version().current()).isEqualTo(Release.FLOOR);
@@ -73,12 +74,12 @@ class ClusterVersionTest {
     void refusesToOpenStoreOfLaterVersion() throws Exception {
         Release next = new Release(Release.THIS.major(), Release.THIS.minor() + 1);
         DatastoreConfig config = DatastoreConfig.inDirectory(temp.resolve("n1"));
-        try (Datastore store = Datastore.open(config)) {
+        try (MemberStore store = MemberStore.open(config)) {
             var unused = store.system().commit(SystemTxn.put(RECORD, Bytes.utf8(next.toString())));
             assertThatThrownBy(() -> get(store.terminated())).hasCauseInstanceOf(VersionSkewException.class);
         }
 
-        assertThatThrownBy(() -> Datastore.open(config))
+        assertThatThrownBy(() -> MemberStore.open(config))
                 .isInstanceOf(VersionSkewException.class)
                 .hasMessageContaining("install version " + next);
     }
@@ -87,12 +88,12 @@ class ClusterVersionTest {
     @Full
     void quorumOfInitialMembersServesSql() throws Exception {
         try (LoopbackCluster cluster = new LoopbackCluster(temp, settings -> {})) {
-            Datastore first = cluster.start(0);
+            MemberStore first = cluster.start(0);
             cluster.start(1);
             await("the cluster's version", () -> first.version().isAtLeast(0, Release.THIS.minor()));
             first.databases().dataSource("app").getConnection().close();
 
-            Datastore late = cluster.start(2);
+            MemberStore late = cluster.start(2);
             await("the late founder's version", () -> late.version().isAtLeast(0, Release.THIS.minor()));
             late.databases().dataSource("app").getConnection().close();
         }
@@ -102,7 +103,7 @@ class ClusterVersionTest {
     @Full
     void newClusterReachesCurrentVersionAutomatically() throws Exception {
         try (LoopbackCluster cluster = new LoopbackCluster(temp, settings -> {}).startAll()) {
-            for (Datastore store : cluster.members()) {
+            for (MemberStore store : cluster.members()) {
                 assertThat(get(store.version().reaches(0, Release.THIS.minor())))
                         .isTrue();
             }

@@ -1,7 +1,7 @@
 package io.quorlite.datastore;
 
+import io.quorlite.datastore.internal.replication.CommittedEntry;
 import io.quorlite.internal.kvstore.table.StorePosition;
-import io.quorlite.replication.CommittedEntry;
 import java.util.Arrays;
 import java.util.TreeMap;
 import java.util.function.Consumer;

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorlite.datastore.Databases.Export;
+import io.quorlite.datastore.internal.MemberDatabases;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.sql.routing.DatabaseCatalog;
 import io.quorlite.internal.system.DatabaseRecord;
 import io.quorlite.jdbc.session.Condition;
@@ -47,9 +49,9 @@ public class DatabasesTest {
     @Test
     void createsAndDropsDatabasesByName() throws Exception {
         Path directory = temp.resolve("one");
-        try (Datastore store =
-                Datastore.open(DatastoreConfig.builder(directory).name("one").build())) {
-            Databases databases = store.databases();
+        try (MemberStore store =
+                MemberStore.open(DatastoreConfig.builder(directory).name("one").build())) {
+            MemberDatabases databases = store.databases();
             assertThat(get(databases.drop("app"))).isFalse();
             assertThat(directory.resolve("db/sql")).doesNotExist();
 
@@ -72,8 +74,8 @@ public class DatabasesTest {
                     .isInstanceOf(IllegalArgumentException.class)
                     .hasMessageContaining("letters, digits");
         }
-        try (Datastore store =
-                Datastore.open(DatastoreConfig.builder(directory).name("one").build())) {
+        try (MemberStore store =
+                MemberStore.open(DatastoreConfig.builder(directory).name("one").build())) {
             await("a leader", () -> store.status().replication().isLeader());
             repeat(() -> store, "app", "INSERT INTO t VALUES ('again')");
             assertThat(value(store, "app", "SELECT b FROM t")).isEqualTo("again");
@@ -82,8 +84,8 @@ public class DatabasesTest {
 
     @Test
     void limitsDatabasesToOneThousand() throws Exception {
-        try (Datastore store =
-                Datastore.open(DatastoreConfig.builder(temp.resolve("one")).build())) {
+        try (MemberStore store =
+                MemberStore.open(DatastoreConfig.builder(temp.resolve("one")).build())) {
             List<SystemTxn.Change> made = new ArrayList<>();
             for (int id = 1; id <= DatabaseCatalog.COUNT_MAX; id++) {
                 DatabaseRecord record = new DatabaseRecord("tenant-" + id, id);
@@ -108,7 +110,7 @@ public class DatabasesTest {
     void withoutQuorumOnlyStaleExportSucceeds() throws Exception {
         try (LoopbackCluster cluster = new LoopbackCluster(temp, settings -> {}).startAll()) {
             int left = cluster.follower();
-            Databases databases = cluster.member(left).databases();
+            MemberDatabases databases = cluster.member(left).databases();
             get(databases.create("app"));
             run(cluster.member(left), "app", "CREATE TABLE t(a)");
             for (int member = 0; member < LoopbackCluster.SIZE; member++) {
@@ -129,8 +131,8 @@ public class DatabasesTest {
     @Full
     void databaseIsOpenAfterCreateEvenIfAnotherMemberCreatedItConcurrently() throws Exception {
         try (LoopbackCluster cluster = new LoopbackCluster(temp, settings -> {}).startAll()) {
-            Databases first = cluster.member(0).databases();
-            Databases second = cluster.member(1).databases();
+            MemberDatabases first = cluster.member(0).databases();
+            MemberDatabases second = cluster.member(1).databases();
             get(first.create("warm-up"));
             for (int i = 0; i < 60; i++) {
                 String name = "app" + i;
@@ -149,7 +151,7 @@ public class DatabasesTest {
     @Test
     void exportsStandardSqliteFile() throws Exception {
         Path file = temp.resolve("app.db");
-        try (Datastore store = Datastore.open(
+        try (MemberStore store = MemberStore.open(
                 DatastoreConfig.builder(temp.resolve("one")).name("one").build())) {
             get(store.databases().create("app"));
             run(store, "app", "CREATE TABLE t(a, b AS (a + 1)); INSERT INTO t VALUES (1)");
@@ -172,7 +174,7 @@ public class DatabasesTest {
 
     @Test
     void corruptAlarmBlocksSqlWrites() throws Exception {
-        try (Datastore store = Datastore.open(
+        try (MemberStore store = MemberStore.open(
                 DatastoreConfig.builder(temp.resolve("one")).name("one").build())) {
             get(store.databases().create("app"));
             run(store, "app", "CREATE TABLE t(a); INSERT INTO t VALUES (1)");
@@ -223,7 +225,7 @@ public class DatabasesTest {
             }
             threads.shutdown();
             cluster.start(closed);
-            for (Datastore store : cluster.members()) {
+            for (MemberStore store : cluster.members()) {
                 await("the database", () -> DatastoreAccess.database(store, "app") != null);
                 assertThat(value(store, "app", "SELECT count(*) FROM t")).isEqualTo((long) clients * rowsEach);
             }
@@ -234,7 +236,7 @@ public class DatabasesTest {
     @Test
     void firstWriteAfterRestartDoesNotConflictWithReplay() throws Exception {
         DatastoreConfig config = DatastoreConfig.builder(temp).name("one").build();
-        try (Datastore store = Datastore.open(config)) {
+        try (MemberStore store = MemberStore.open(config)) {
             get(store.databases().create("app"));
             run(
                     store,
@@ -244,7 +246,7 @@ public class DatabasesTest {
         }
         Files.delete(temp.resolve("db/sql/1.db"));
 
-        try (Datastore store = Datastore.open(config)) {
+        try (MemberStore store = MemberStore.open(config)) {
             run(store, "app", "INSERT INTO t VALUES (1)");
 
             assertThat(value(store, "app", "SELECT sum(a) FROM t")).isEqualTo(1_000_001L);
@@ -252,7 +254,7 @@ public class DatabasesTest {
     }
 
     /** Runs an idempotent statement, retrying after a conflict, an unreachable leader or an unknown outcome. */
-    public static void repeat(Callable<Datastore> leader, String name, String sql) throws Exception {
+    public static void repeat(Callable<MemberStore> leader, String name, String sql) throws Exception {
         while (true) {
             try {
                 run(leader.call(), name, sql);
@@ -269,13 +271,13 @@ public class DatabasesTest {
         }
     }
 
-    public static @Nullable Rows run(Datastore store, String name, String sql) throws SessionException {
+    public static @Nullable Rows run(MemberStore store, String name, String sql) throws SessionException {
         try (Session session = store.databases().source(name, false).open()) {
             return session.execute(Request.of(sql)).all().get(0).rows();
         }
     }
 
-    public static Object value(Datastore store, String name, String query) throws SessionException {
+    public static Object value(MemberStore store, String name, String query) throws SessionException {
         return Objects.requireNonNull(run(store, name, query)).first().rows().get(0)[0];
     }
 }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorlite.datastore.DatastoreException.Kind;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyEvent;
 import io.quorlite.mvcc.KeyRange;
@@ -70,7 +71,7 @@ class DatastoreClusterTest {
     void followerReturnsLeaseKeysThatExceedRpcSizeLimit() throws Exception {
         int keyBytes = 1 << 20;
         try (LoopbackCluster cluster = new LoopbackCluster(temp, settings -> {}).startAll()) {
-            Datastore follower = cluster.member(cluster.follower());
+            MemberStore follower = cluster.member(cluster.follower());
             LeaseStatus lease = get(follower.grantLease(0, 600));
             List<Bytes> keys = new ArrayList<>();
             for (byte i = 0; i < 17; i++) { // more than fits in one RPC frame
@@ -87,7 +88,7 @@ class DatastoreClusterTest {
     @Test
     void followerServesLeaseCallsAcrossLeaderChange() throws Exception {
         try (LoopbackCluster cluster = new LoopbackCluster(temp, settings -> {}).startAll()) {
-            Datastore follower = cluster.member(cluster.follower());
+            MemberStore follower = cluster.member(cluster.follower());
 
             LeaseStatus lease = get(follower.grantLease(0, 600));
             get(follower.put(Op.Put.of(Bytes.utf8("a"), Bytes.utf8("1"), lease.id())));
@@ -182,11 +183,11 @@ class DatastoreClusterTest {
                 put(cluster.member(cluster.leader()), "key-" + i % 20, "value-" + i);
             }
             get(cluster.member(cluster.leader()).grantLease(9, 600));
-            for (Datastore store : cluster.members()) {
+            for (MemberStore store : cluster.members()) {
                 get(store.compactLog());
             }
 
-            Datastore back = cluster.start(lagging);
+            MemberStore back = cluster.start(lagging);
 
             assertThat(get(back.checkLinearizable())).isEqualTo(402);
             cluster.awaitEqual();
@@ -214,7 +215,7 @@ class DatastoreClusterTest {
                 }
             }
 
-            Datastore alone = cluster.member(leader);
+            MemberStore alone = cluster.member(leader);
             CompletableFuture<OpResult.Put> put = alone.put(Op.Put.of(Bytes.utf8("b"), Bytes.utf8("2")));
 
             // The write either entered the leader's log, and must not be reported as failed, or found that the leader
@@ -276,7 +277,7 @@ class DatastoreClusterTest {
             List<String> acknowledged = writers.stop();
             cluster.awaitEqual();
 
-            Datastore store = cluster.member(cluster.follower());
+            MemberStore store = cluster.member(cluster.follower());
             long newest = get(store.checkLinearizable());
             List<String> present = get(store.range(Op.Range.of(KeyRange.all()), ReadLevel.LINEARIZABLE)).kvs().stream()
                     .map(kv -> kv.key().toString())

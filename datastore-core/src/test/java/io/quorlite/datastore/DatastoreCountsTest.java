@@ -3,6 +3,8 @@ package io.quorlite.datastore;
 import static io.quorlite.datastore.LoopbackCluster.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorlite.datastore.internal.DatastoreCounts;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
 import io.quorlite.mvcc.Op;
@@ -29,12 +31,12 @@ class DatastoreCountsTest {
     @TempDir
     Path directory;
 
-    private Datastore store;
+    private MemberStore store;
     private DatastoreCounts counts;
 
     @BeforeEach
     void open() throws Exception {
-        store = Datastore.open(DatastoreConfig.inDirectory(directory));
+        store = MemberStore.open(DatastoreConfig.inDirectory(directory));
         counts = store.counts();
         get(store.checkLinearizable());
     }
@@ -111,7 +113,7 @@ class DatastoreCountsTest {
                 .peer("n1", new PeerAddress("127.0.0.1", FreePorts.drawOne()))
                 .requestTimeout(Duration.ofMillis(200))
                 .build();
-        try (Datastore alone = Datastore.open(config)) {
+        try (MemberStore alone = MemberStore.open(config)) {
             assertThat(alone.put(Op.Put.of(A, B))).failsWithin(Duration.ofSeconds(30));
 
             assertThat(alone.counts().proposalsFailed()).isEqualTo(1);

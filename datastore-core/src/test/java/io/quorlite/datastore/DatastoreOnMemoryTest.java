@@ -3,6 +3,8 @@ package io.quorlite.datastore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.datastore.DatastoreException.Kind;
+import io.quorlite.datastore.internal.HashResult;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.raft.memory.MemoryReplication;
 import io.quorlite.members.Alarm;
 import io.quorlite.mvcc.Bytes;
@@ -37,7 +39,7 @@ class DatastoreOnMemoryTest {
     @TempDir
     Path temp;
 
-    private Datastore store;
+    private MemberStore store;
 
     @BeforeEach
     void open() throws Exception {
@@ -49,7 +51,7 @@ class DatastoreOnMemoryTest {
         store.close();
     }
 
-    private static Datastore open(DatastoreConfig.Builder config) throws Exception {
+    private static MemberStore open(DatastoreConfig.Builder config) throws Exception {
         return DatastoreAccess.open(config.build(), (settings, identity, directory) -> MemoryReplication.single());
     }
 

@@ -4,6 +4,8 @@ import static io.quorlite.testing.Directories.copyRunning;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorlite.datastore.internal.HashResult;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
 import io.quorlite.mvcc.KeyValue;
@@ -40,11 +42,11 @@ class DatastoreTest {
     void documentationExampleRuns() throws Exception {
         Path dir = temp.resolve("example");
 
-        try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(dir))) {
+        try (MemberStore store = MemberStore.open(DatastoreConfig.inDirectory(dir))) {
             store.put(Op.Put.of(Bytes.utf8("greeting"), Bytes.utf8("hello"))).join();
         }
 
-        try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(dir))) {
+        try (MemberStore store = MemberStore.open(DatastoreConfig.inDirectory(dir))) {
             RangeResult read = store.range(Op.Range.of(KeyRange.single(Bytes.utf8("greeting"))), ReadLevel.LINEARIZABLE)
                     .join();
             assertThat(read.kvs()).extracting(KeyValue::value).containsExactly(Bytes.utf8("hello"));
@@ -66,7 +68,7 @@ class DatastoreTest {
     void restartKeepsKeysLeasesAndRevisions() throws Exception {
         DatastoreConfig config = DatastoreConfig.inDirectory(temp.resolve("d"));
         HashResult hash;
-        try (Datastore store = Datastore.open(config)) {
+        try (MemberStore store = MemberStore.open(config)) {
             LoopbackCluster.get(store.grantLease(7, 600));
             LoopbackCluster.get(store.put(Op.Put.of(Bytes.utf8("leased"), Bytes.utf8("1"), 7)));
             for (int i = 0; i < 100; i++) {
@@ -76,7 +78,7 @@ class DatastoreTest {
             hash = LoopbackCluster.get(store.hash(0));
         }
 
-        try (Datastore store = Datastore.open(config)) {
+        try (MemberStore store = MemberStore.open(config)) {
             assertThat(LoopbackCluster.put(store, "next", "1")).isEqualTo(103);
             assertThat(LoopbackCluster.get(store.hash(102)).hash()).isEqualTo(hash.hash());
             assertThat(LoopbackCluster.get(store.leaseTimeToLive(7, true)).keys())
@@ -90,7 +92,7 @@ class DatastoreTest {
         Path dir = temp.resolve("d");
         Path crashed = temp.resolve("crashed");
         HashResult hash;
-        try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(dir))) {
+        try (MemberStore store = MemberStore.open(DatastoreConfig.inDirectory(dir))) {
             for (int i = 0; i < 100; i++) {
                 LoopbackCluster.put(store, "key-" + i % 10, "value-" + i);
             }
@@ -101,7 +103,7 @@ class DatastoreTest {
         Files.delete(crashed.resolve("db/quorlite.db-wal"));
         Files.deleteIfExists(crashed.resolve("db/quorlite.db-shm"));
 
-        try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(crashed))) {
+        try (MemberStore store = MemberStore.open(DatastoreConfig.inDirectory(crashed))) {
             LoopbackCluster.get(store.checkLinearizable());
 
             assertThat(LoopbackCluster.get(store.hash(0))).isEqualTo(hash);
@@ -116,7 +118,7 @@ class DatastoreTest {
                 .logTailEntries(10)
                 .build();
         HashResult hash;
-        try (Datastore store = Datastore.open(config)) {
+        try (MemberStore store = MemberStore.open(config)) {
             for (int i = 0; i < 300; i++) {
                 LoopbackCluster.put(store, "key", "value-" + i);
             }
@@ -124,7 +126,7 @@ class DatastoreTest {
             hash = LoopbackCluster.get(store.hash(0));
         }
 
-        try (Datastore store = Datastore.open(config)) {
+        try (MemberStore store = MemberStore.open(config)) {
             LoopbackCluster.get(store.checkLinearizable());
             assertThat(LoopbackCluster.get(store.hash(0))).isEqualTo(hash);
         }
@@ -132,7 +134,7 @@ class DatastoreTest {
 
     @Test
     void concurrentWritesGetConsecutiveRevisionsInOrder() throws Exception {
-        try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(temp.resolve("d")))) {
+        try (MemberStore store = MemberStore.open(DatastoreConfig.inDirectory(temp.resolve("d")))) {
             List<CompletableFuture<OpResult.Put>> answers = new ArrayList<>();
             for (int i = 0; i < 1_000; i++) {
                 answers.add(store.put(Op.Put.of(Bytes.utf8("key-" + i), Bytes.utf8("value"))));
@@ -147,14 +149,14 @@ class DatastoreTest {
     @Test
     void rejectsSecondOpenAndDifferentClusterToken() throws Exception {
         Path dir = temp.resolve("d");
-        try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(dir))) {
+        try (MemberStore store = MemberStore.open(DatastoreConfig.inDirectory(dir))) {
             LoopbackCluster.put(store, "a", "1");
-            assertThatThrownBy(() -> Datastore.open(DatastoreConfig.inDirectory(dir)))
+            assertThatThrownBy(() -> MemberStore.open(DatastoreConfig.inDirectory(dir)))
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining("in use by process");
         }
 
-        assertThatThrownBy(() -> Datastore.open(
+        assertThatThrownBy(() -> MemberStore.open(
                         DatastoreConfig.builder(dir).clusterToken("other").build()))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("another cluster token");
@@ -164,7 +166,7 @@ class DatastoreTest {
     void failedOpenOfInvalidDatabaseReleasesDirectory() throws Exception {
         Path dir = temp.resolve("d");
         DatastoreConfig config = DatastoreConfig.inDirectory(dir);
-        try (Datastore store = Datastore.open(config)) {
+        try (MemberStore store = MemberStore.open(config)) {
             LoopbackCluster.put(store, "a", "1");
         }
         Path database = dir.resolve("db/quorlite.db");
@@ -172,13 +174,13 @@ class DatastoreTest {
         Files.write(database, new byte[sound.length]);
 
         for (int i = 0; i < 2; i++) {
-            assertThatThrownBy(() -> Datastore.open(config))
+            assertThatThrownBy(() -> MemberStore.open(config))
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining("cannot open the database");
         }
 
         Files.write(database, sound);
-        try (Datastore store = Datastore.open(config)) {
+        try (MemberStore store = MemberStore.open(config)) {
             assertThat(LoopbackCluster.put(store, "b", "2")).isEqualTo(3);
         }
     }
@@ -191,12 +193,12 @@ class DatastoreTest {
                     .peer("n1", new PeerAddress("127.0.0.1", taken.getLocalPort()))
                     .peer("n2", new PeerAddress("127.0.0.1", 1));
 
-            assertThatThrownBy(() -> Datastore.open(config.build()))
+            assertThatThrownBy(() -> MemberStore.open(config.build()))
                     .isInstanceOf(BindException.class)
                     .hasMessageContaining(String.valueOf(taken.getLocalPort()));
 
             config.peerListen(new PeerAddress("127.0.0.1", FreePorts.drawOne()));
-            try (Datastore store = Datastore.open(config.build())) {
+            try (MemberStore store = MemberStore.open(config.build())) {
                 assertThat(store.revision()).isEqualTo(1);
             }
         }

@@ -3,6 +3,8 @@ package io.quorlite.datastore;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorlite.datastore.internal.MemberDatabases;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.jdbc.DateConversion;
 import io.quorlite.jdbc.DateReport;
 import io.quorlite.jdbc.QuorliteDataSource;
@@ -47,11 +49,11 @@ class DateConversionTest {
     @TempDir
     Path undo;
 
-    private Datastore store;
+    private MemberStore store;
 
     @BeforeEach
     void open() throws IOException {
-        store = Datastore.open(DatastoreConfig.inDirectory(directory));
+        store = MemberStore.open(DatastoreConfig.inDirectory(directory));
     }
 
     @AfterEach
@@ -59,7 +61,7 @@ class DateConversionTest {
         store.close();
     }
 
-    private static Connection oldWriter(Datastore member) throws SQLException {
+    private static Connection oldWriter(MemberStore member) throws SQLException {
         return new QuorliteDataSource(member.databases().source("shop"), Map.of("date_class", "integer"))
                 .getConnection();
     }
@@ -78,8 +80,8 @@ class DateConversionTest {
         return convertOn(store, columns);
     }
 
-    private DateReport convertOn(Datastore member, String... columns) throws SQLException, IOException {
-        Databases databases = member.databases();
+    private DateReport convertOn(MemberStore member, String... columns) throws SQLException, IOException {
+        MemberDatabases databases = member.databases();
         return conversion(columns).convert(databases.dataSource("shop"), undo, file -> databases.export("shop", file));
     }
 
@@ -267,7 +269,7 @@ class DateConversionTest {
         store.close();
         AtomicInteger calls = new AtomicInteger(-1);
         Thread converting = Thread.currentThread();
-        store = Datastore.open(DatastoreConfig.builder(directory)
+        store = MemberStore.open(DatastoreConfig.builder(directory)
                 .sqlFunction("tripwire", 1, true, arguments -> {
                     if (calls.get() >= 0 && calls.incrementAndGet() == 1) {
                         converting.interrupt();
@@ -308,7 +310,7 @@ class DateConversionTest {
             Polling.await("some writes", () -> acknowledged.get() > 20);
 
             List<FutureTask<DateReport>> runs = new ArrayList<>();
-            for (Datastore member : cluster.members()) {
+            for (MemberStore member : cluster.members()) {
                 runs.add(start(() -> convertOn(member, "t.at=instant", "t.local=instant:local-text")));
             }
             int committed = 0;

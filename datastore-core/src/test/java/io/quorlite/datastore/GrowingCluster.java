@@ -4,6 +4,9 @@ import static io.quorlite.datastore.LoopbackCluster.get;
 import static io.quorlite.testing.Polling.await;
 
 import io.quorlite.datastore.DatastoreException.Kind;
+import io.quorlite.datastore.internal.HashResult;
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.datastore.internal.MembershipControl;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.MemberProgress;
 import io.quorlite.replication.PeerAddress;
@@ -22,7 +25,7 @@ import java.util.function.Consumer;
 public final class GrowingCluster implements AutoCloseable {
     private final Path directory;
     private final Consumer<DatastoreConfig.Builder> settings;
-    private final ConcurrentSkipListMap<String, Datastore> running = new ConcurrentSkipListMap<>();
+    private final ConcurrentSkipListMap<String, MemberStore> running = new ConcurrentSkipListMap<>();
     private final ConcurrentSkipListMap<String, PeerAddress> addresses = new ConcurrentSkipListMap<>();
 
     public GrowingCluster(Path directory, Consumer<DatastoreConfig.Builder> settings) {
@@ -58,18 +61,18 @@ public final class GrowingCluster implements AutoCloseable {
      * Starts a member with a peer port. The first start creates a single-node cluster; later ones use the stored
      * membership.
      */
-    public Datastore start(String name) throws IOException {
+    public MemberStore start(String name) throws IOException {
         return open(name, config(name).peerAdvertise(address(name)).build());
     }
 
-    public Datastore open(String name, DatastoreConfig config) throws IOException {
-        Datastore store = Datastore.open(config);
+    public MemberStore open(String name, DatastoreConfig config) throws IOException {
+        MemberStore store = MemberStore.open(config);
         running.put(name, store);
         return store;
     }
 
     /** Starts a joining member without adding it to the cluster. */
-    public Datastore invite(String name, long memberId) throws IOException {
+    public MemberStore invite(String name, long memberId) throws IOException {
         long clusterId = member(running.firstKey()).status().clusterId();
         return open(
                 name,
@@ -80,8 +83,8 @@ public final class GrowingCluster implements AutoCloseable {
     }
 
     /** Starts a new member and adds it as a learner. */
-    public Datastore addLearner(String name, long memberId) throws Exception {
-        Datastore newcomer = invite(name, memberId);
+    public MemberStore addLearner(String name, long memberId) throws Exception {
+        MemberStore newcomer = invite(name, memberId);
         Member member = new Member(memberId, name, address(name), true);
         await("a leader that adds " + name, () -> {
             try {
@@ -99,8 +102,8 @@ public final class GrowingCluster implements AutoCloseable {
     }
 
     /** Starts a new member, adds it, and promotes it once it has caught up. */
-    public Datastore addVoter(String name, long memberId) throws Exception {
-        Datastore newcomer = addLearner(name, memberId);
+    public MemberStore addVoter(String name, long memberId) throws Exception {
+        MemberStore newcomer = addLearner(name, memberId);
         awaitCaughtUp(memberId);
         change(members -> members.promote(memberId));
         return newcomer;
@@ -108,7 +111,7 @@ public final class GrowingCluster implements AutoCloseable {
 
     public void awaitCaughtUp(long memberId) throws Exception {
         await("progress of member " + memberId, () -> {
-            Datastore leader = leader();
+            MemberStore leader = leader();
             long last = leader.status().replication().commitIndex();
             return leader.membership().progress().stream()
                     .filter(each -> each.memberId() == memberId)
@@ -119,17 +122,17 @@ public final class GrowingCluster implements AutoCloseable {
 
     /** A membership change. */
     public interface Change {
-        CompletableFuture<Void> on(ClusterMembers members);
+        CompletableFuture<Void> on(MembershipControl members);
     }
 
     public void change(Change change) throws Exception {
         get(change.on(leader().membership()));
     }
 
-    public Datastore leader() throws Exception {
-        Datastore[] leader = new Datastore[1];
+    public MemberStore leader() throws Exception {
+        MemberStore[] leader = new MemberStore[1];
         await("a leader", () -> {
-            for (Datastore store : running.values()) {
+            for (MemberStore store : running.values()) {
                 if (store.status().replication().isLeader()) {
                     leader[0] = store;
                 }
@@ -139,20 +142,20 @@ public final class GrowingCluster implements AutoCloseable {
         return leader[0];
     }
 
-    public Datastore member(String name) {
-        Datastore store = running.get(name);
+    public MemberStore member(String name) {
+        MemberStore store = running.get(name);
         if (store == null) {
             throw new IllegalStateException(name + " is not running");
         }
         return store;
     }
 
-    public static long id(Datastore store) {
+    public static long id(MemberStore store) {
         return store.status().replication().memberId();
     }
 
     public void stop(String name) {
-        Datastore store = running.remove(name);
+        MemberStore store = running.remove(name);
         if (store != null) {
             store.close();
         }
@@ -163,7 +166,7 @@ public final class GrowingCluster implements AutoCloseable {
     public void awaitEqual() throws Exception {
         await("equal members", () -> {
             HashResult first = null;
-            for (Datastore store : running.values()) {
+            for (MemberStore store : running.values()) {
                 HashResult hash = get(store.hash(0));
                 if (first != null && !first.equals(hash)) {
                     return false;
@@ -174,7 +177,7 @@ public final class GrowingCluster implements AutoCloseable {
         });
     }
 
-    public static List<String> voters(Datastore store) {
+    public static List<String> voters(MemberStore store) {
         return store.members().stream()
                 .filter(member -> !member.learner())
                 .map(Member::name)

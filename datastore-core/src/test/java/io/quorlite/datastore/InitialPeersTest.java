@@ -3,6 +3,7 @@ package io.quorlite.datastore;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.PeerAddress;
 import io.quorlite.testing.FreePorts;
@@ -26,7 +27,7 @@ class InitialPeersTest {
 
     /** Creates a single-node cluster with one key and the default name, and returns its backup. */
     private Path single(String directory) throws Exception {
-        try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(folder.resolve(directory)))) {
+        try (MemberStore store = MemberStore.open(DatastoreConfig.inDirectory(folder.resolve(directory)))) {
             LoopbackCluster.put(store, "k", "v");
             store.backup(folder.resolve("backup"));
         }
@@ -41,11 +42,11 @@ class InitialPeersTest {
                 .peerAdvertise(new PeerAddress("127.0.0.1", port))
                 .peerListen(new PeerAddress("0.0.0.0", port));
 
-        assertThatThrownBy(() -> Datastore.open(config.build()).close())
+        assertThatThrownBy(() -> MemberStore.open(config.build()).close())
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContainingAll("0.0.0.0:" + port, "peerSecurity", "plaintextPeers(true)");
 
-        try (Datastore store = Datastore.open(config.plaintextPeers(true).build())) {
+        try (MemberStore store = MemberStore.open(config.plaintextPeers(true).build())) {
             LoopbackCluster.put(store, "k", "v");
             assertThat(store.counts().keys()).isOne();
         }
@@ -58,14 +59,14 @@ class InitialPeersTest {
         Path backup = single(origin.equals("grown") ? "n0" : "old");
         try (LoopbackCluster cluster = new LoopbackCluster(folder, config -> {})) {
             if (!origin.equals("grown")) {
-                Datastore.restore(
+                MemberStore.restore(
                         backup,
                         origin.contains("without")
                                 ? cluster.config(0).peers(List.of()).build()
                                 : cluster.config(0).build());
             }
             cluster.startAll();
-            for (Datastore store : cluster.members()) {
+            for (MemberStore store : cluster.members()) {
                 Polling.await(
                         "three voters",
                         () -> store.members().stream()
@@ -99,8 +100,8 @@ class InitialPeersTest {
                     .hasMessageContaining("another cluster");
             cluster.stop(1);
 
-            try (Datastore alone =
-                    Datastore.open(cluster.config(0).peers(List.of()).build())) {
+            try (MemberStore alone =
+                    MemberStore.open(cluster.config(0).peers(List.of()).build())) {
                 assertThatThrownBy(() -> cluster.start(1)).hasMessageContaining("another cluster");
                 assertThatThrownBy(() -> cluster.start(2)).hasMessageContaining("another cluster");
                 assertThat(folder.resolve("n2")).doesNotExist();

@@ -4,14 +4,15 @@ import static io.quorlite.testing.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.datastore.internal.replication.ProposalListener;
+import io.quorlite.datastore.internal.replication.ReplicationException;
 import io.quorlite.internal.raft.GatedDisk;
 import io.quorlite.internal.raft.state.RaftConfig;
 import io.quorlite.internal.storage.directory.DirectoryLock;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
 import io.quorlite.mvcc.Op;
-import io.quorlite.replication.ProposalListener;
-import io.quorlite.replication.ReplicationException;
 import io.quorlite.testing.JdkSensitive;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
@@ -46,7 +47,7 @@ class InterruptedCloseTest {
     @SafetyVerdict
     void keepsDirectoryLockedUntilLastWriteFinishes() throws Exception {
         GatedDisk disk = new GatedDisk();
-        Datastore store = open(disk);
+        MemberStore store = open(disk);
         put(store, "before").get(60, TimeUnit.SECONDS);
         disk.shut();
         CompletableFuture<?> pending = put(store, "pending");
@@ -73,7 +74,7 @@ class InterruptedCloseTest {
         assertThat(store.terminated()).isCompletedWithValue(null);
         assertThat(pending).isDone();
         assertThat(openFiles()).as("files left open").isEmpty();
-        try (Datastore next = open(new GatedDisk())) {
+        try (MemberStore next = open(new GatedDisk())) {
             put(next, "after").get(60, TimeUnit.SECONDS);
             assertThat(next.range(Op.Range.of(KeyRange.all()), ReadLevel.LINEARIZABLE)
                             .get(60, TimeUnit.SECONDS)
@@ -85,7 +86,7 @@ class InterruptedCloseTest {
 
     @Test
     void terminatedCallbackMayCallCloseAgain() throws Exception {
-        Datastore store = open(new GatedDisk());
+        MemberStore store = open(new GatedDisk());
         CompletableFuture<Void> told = store.terminated().whenComplete((ended, failure) -> store.close());
 
         store.close();
@@ -96,7 +97,7 @@ class InterruptedCloseTest {
     @Test
     void writeCallbackMayCallClose() throws Exception {
         GatedDisk disk = new GatedDisk();
-        Datastore store = open(disk);
+        MemberStore store = open(disk);
         put(store, "before").get(60, TimeUnit.SECONDS);
         disk.shut();
         CompletableFuture<?> closed = put(store, "last").thenRun(store::close);
@@ -110,7 +111,7 @@ class InterruptedCloseTest {
 
     @Test
     void failureCallbackMayCallClose() throws Exception {
-        Datastore store = open(new GatedDisk());
+        MemberStore store = open(new GatedDisk());
         put(store, "before").get(60, TimeUnit.SECONDS);
         CompletableFuture<String> closed = store.terminated().handle((ended, failure) -> {
             store.close();
@@ -133,7 +134,7 @@ class InterruptedCloseTest {
         assertThat(openFiles()).as("files left open").isEmpty();
     }
 
-    private Datastore open(GatedDisk disk) throws IOException {
+    private MemberStore open(GatedDisk disk) throws IOException {
         return DatastoreAccess.open(
                 DatastoreConfig.inDirectory(directory),
                 (config, identity, data) ->
@@ -143,7 +144,7 @@ class InterruptedCloseTest {
                                 .build()));
     }
 
-    private static CompletableFuture<?> put(Datastore store, String key) {
+    private static CompletableFuture<?> put(MemberStore store, String key) {
         return store.put(Op.Put.of(Bytes.utf8(key), Bytes.utf8("value")));
     }
 

@@ -5,6 +5,8 @@ import static io.quorlite.datastore.LoopbackCluster.put;
 import static io.quorlite.testing.Directories.copy;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorlite.datastore.internal.HashResult;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.storage.directory.StoppedDirectory;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
@@ -44,7 +46,7 @@ class KeptDatabaseTest {
 
     /** Opens the store, writes keys, and saves a snapshot record if one is due. Returns the history hash. */
     private HashResult open(int from, int to) throws Exception {
-        try (Datastore store = Datastore.open(config)) {
+        try (MemberStore store = MemberStore.open(config)) {
             for (int key = from; key < to; key++) {
                 put(store, "key-" + key, "value");
             }
@@ -67,7 +69,7 @@ class KeptDatabaseTest {
         assertThat(putBack()).as("again, as after an interruption").isTrue();
 
         assertThat(open(0, 0)).isEqualTo(last);
-        try (Datastore store = Datastore.open(config)) {
+        try (MemberStore store = MemberStore.open(config)) {
             assertThat(get(store.range(Op.Range.of(KeyRange.prefix(Bytes.utf8("key-"))), ReadLevel.LINEARIZABLE))
                             .count())
                     .isEqualTo(230);

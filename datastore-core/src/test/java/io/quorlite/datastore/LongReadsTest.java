@@ -2,6 +2,8 @@ package io.quorlite.datastore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorlite.datastore.internal.HashResult;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.concurrent.NodeThreads;
 import io.quorlite.internal.kv.read.ReadPath;
 import io.quorlite.internal.kvstore.SqliteStores;
@@ -46,7 +48,7 @@ class LongReadsTest {
 
     private final CountDownLatch end = new CountDownLatch(1);
     private final List<CompletableFuture<?>> longOnes = new ArrayList<>();
-    private Datastore store;
+    private MemberStore store;
 
     @BeforeEach
     void open() throws Exception {

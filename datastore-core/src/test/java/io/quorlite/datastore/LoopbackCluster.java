@@ -2,6 +2,8 @@ package io.quorlite.datastore;
 
 import static io.quorlite.testing.Polling.await;
 
+import io.quorlite.datastore.internal.HashResult;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.Op;
 import io.quorlite.replication.PeerAddress;
@@ -24,7 +26,7 @@ public final class LoopbackCluster implements AutoCloseable {
     private final Path directory;
     private final Consumer<DatastoreConfig.Builder> settings;
     private final List<PeerAddress> addresses;
-    private final ConcurrentSkipListMap<Integer, Datastore> running = new ConcurrentSkipListMap<>();
+    private final ConcurrentSkipListMap<Integer, MemberStore> running = new ConcurrentSkipListMap<>();
 
     public LoopbackCluster(Path directory, Consumer<DatastoreConfig.Builder> settings) throws IOException {
         this.directory = directory;
@@ -37,7 +39,7 @@ public final class LoopbackCluster implements AutoCloseable {
         for (int i = 0; i < SIZE; i++) {
             start(i);
         }
-        for (Datastore store : running.values()) {
+        for (MemberStore store : running.values()) {
             await(
                     "a first leader",
                     () -> store.checkLinearizable()
@@ -57,28 +59,28 @@ public final class LoopbackCluster implements AutoCloseable {
         return config;
     }
 
-    public Datastore start(int member) throws IOException {
-        Datastore store = Datastore.open(config(member).build());
+    public MemberStore start(int member) throws IOException {
+        MemberStore store = MemberStore.open(config(member).build());
         running.put(member, store);
         return store;
     }
 
     public void stop(int member) {
-        Datastore store = running.remove(member);
+        MemberStore store = running.remove(member);
         if (store != null) {
             store.close();
         }
     }
 
-    public Datastore member(int member) {
-        Datastore store = running.get(member);
+    public MemberStore member(int member) {
+        MemberStore store = running.get(member);
         if (store == null) {
             throw new IllegalStateException("n" + member + " is not running");
         }
         return store;
     }
 
-    public List<Datastore> members() {
+    public List<MemberStore> members() {
         return List.copyOf(running.values());
     }
 
@@ -109,7 +111,7 @@ public final class LoopbackCluster implements AutoCloseable {
     public void awaitEqual() throws Exception {
         await("equal members", () -> {
             List<HashResult> hashes = new ArrayList<>();
-            for (Datastore store : running.values()) {
+            for (MemberStore store : running.values()) {
                 hashes.add(get(store.hash(0)));
             }
             return hashes.stream().distinct().count() == 1;
@@ -137,7 +139,7 @@ public final class LoopbackCluster implements AutoCloseable {
         });
     }
 
-    public static long put(Datastore store, String key, String value) throws Exception {
+    public static long put(MemberStore store, String key, String value) throws Exception {
         return get(store.put(Op.Put.of(Bytes.utf8(key), Bytes.utf8(value)))).revision();
     }
 

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorlite.datastore.DatastoreException.Kind;
+import io.quorlite.datastore.internal.MembershipRequests;
+import io.quorlite.datastore.internal.replication.ReplicationException;
 import io.quorlite.internal.concurrent.Callbacks;
 import io.quorlite.internal.kv.failover.Failover;
 import io.quorlite.internal.kv.proposal.Proposer;
@@ -14,7 +16,6 @@ import io.quorlite.internal.kv.read.LeaderRetries;
 import io.quorlite.internal.membership.ExpectedMembers;
 import io.quorlite.internal.membership.group.MembershipRequest;
 import io.quorlite.internal.system.SystemTable;
-import io.quorlite.replication.ReplicationException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -29,7 +30,7 @@ class MemberOrdersTest {
             new AppliedBarriers(replication, new AppliedIndex(0, 1), attempts),
             new Proposer(replication, new Failover(replication, () -> 0), 77, Long.MAX_VALUE / 2, () -> 0));
     private final CompletableFuture<Void> terminated = new CompletableFuture<>();
-    private final MemberOrders orders = new MemberOrders(
+    private final MembershipRequests orders = new MembershipRequests(
             replication,
             new Failover(replication, () -> 0),
             records,

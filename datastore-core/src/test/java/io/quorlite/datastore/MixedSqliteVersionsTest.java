@@ -6,6 +6,7 @@ import static io.quorlite.testing.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.replication.PeerAddress;
 import io.quorlite.testing.FreePorts;
 import io.quorlite.testing.Full;
@@ -59,7 +60,7 @@ class MixedSqliteVersionsTest {
 
     /** A member that runs on the sqlite-jdbc of the class loader that loaded this class. */
     public static final class EmbeddedPeer implements Peer {
-        private final Datastore store;
+        private final MemberStore store;
 
         public EmbeddedPeer(Path directory, int number, List<Integer> ports) throws IOException {
             DatastoreConfig.Builder config =
@@ -67,7 +68,7 @@ class MixedSqliteVersionsTest {
             for (int i = 0; i < ports.size(); i++) {
                 config.peer("n" + i, new PeerAddress("127.0.0.1", ports.get(i)));
             }
-            store = Datastore.open(config.build());
+            store = MemberStore.open(config.build());
         }
 
         @Override

@@ -7,6 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorlite.datastore.DatastoreException.Kind;
+import io.quorlite.datastore.internal.LogPosition;
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.datastore.internal.QuorumLoss;
 import io.quorlite.internal.raft.log.LogOptions;
 import io.quorlite.internal.raft.log.SegmentedLogStorage;
 import io.quorlite.internal.storage.directory.DivergedMarker;
@@ -57,7 +60,7 @@ class QuorumLossTest {
 
             QuorumLoss.forceNewGroup(cluster.directory("n3"), NEW_CLUSTER);
 
-            Datastore survivor = cluster.open("n3", cluster.config("n3").build());
+            MemberStore survivor = cluster.open("n3", cluster.config("n3").build());
             assertHasAllWrites(survivor);
             assertThat(survivor.status().clusterId()).isEqualTo(NEW_CLUSTER);
             assertThat(GrowingCluster.voters(survivor)).containsExactly("n3");
@@ -65,7 +68,7 @@ class QuorumLossTest {
                     .exists();
             assertThat(put(survivor, "after", "1")).isGreaterThan(RestoreRevision.REVISIONS_SKIPPED);
 
-            try (Datastore old = Datastore.open(cluster.config("n2").build())) {
+            try (MemberStore old = MemberStore.open(cluster.config("n2").build())) {
                 assertThat(FailureKinds.kindOf(old.checkLinearizable())).isIn(Kind.NO_LEADER, Kind.TIMEOUT);
                 assertThat(old.terminated()).isNotDone();
             }
@@ -95,7 +98,7 @@ class QuorumLossTest {
 
             QuorumLoss.forceNewGroup(cluster.directory("n3"), NEW_CLUSTER);
 
-            Datastore survivor = cluster.open("n3", cluster.config("n3").build());
+            MemberStore survivor = cluster.open("n3", cluster.config("n3").build());
             assertThat(put(survivor, "lock", "held")).isGreaterThan(lostToken);
             assertThat(survivor.status().compactRevision()).isGreaterThan(lostToken);
         }
@@ -125,7 +128,7 @@ class QuorumLossTest {
         try (GrowingCluster cluster = stoppedThree()) {
             InterruptedRecovery.formNewGroup(cluster.directory("n3"), NEW_CLUSTER, step);
 
-            Datastore survivor = cluster.open("n3", cluster.config("n3").build());
+            MemberStore survivor = cluster.open("n3", cluster.config("n3").build());
 
             assertHasAllWrites(survivor);
             assertThat(survivor.status().clusterId()).isEqualTo(NEW_CLUSTER);
@@ -233,7 +236,7 @@ class QuorumLossTest {
         return contents;
     }
 
-    private static void assertHasAllWrites(Datastore store) throws Exception {
+    private static void assertHasAllWrites(MemberStore store) throws Exception {
         assertThat(get(store.range(Op.Range.of(KeyRange.all()), ReadLevel.LINEARIZABLE))
                         .kvs())
                 .extracting(KeyValue::key)

@@ -3,7 +3,8 @@ package io.quorlite.datastore;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorlite.auth.Caller;
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.datastore.internal.auth.Caller;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
 import io.quorlite.mvcc.KeyValue;
@@ -25,7 +26,7 @@ class RaisedRevisionTest {
     @TempDir
     Path folder;
 
-    private static long raise(Datastore store, long revision) throws Exception {
+    private static long raise(MemberStore store, long revision) throws Exception {
         return LoopbackCluster.get(store.client(Caller.HOST).raiseRevision(revision));
     }
 
@@ -33,7 +34,7 @@ class RaisedRevisionTest {
     void membersContinueAboveTheRevisionAndCancelOlderWatches() throws Exception {
         try (LoopbackCluster cluster = new LoopbackCluster(folder, config -> {}).startAll()) {
             int lagging = cluster.follower();
-            Datastore store = cluster.member(cluster.leader());
+            MemberStore store = cluster.member(cluster.leader());
             LoopbackCluster.put(store, "key", "old");
             long written = LoopbackCluster.put(store, "key", "kept");
             cluster.stop(lagging);
@@ -59,7 +60,7 @@ class RaisedRevisionTest {
             cluster.start(lagging);
             cluster.awaitEqual();
             cluster.stop(lagging);
-            Datastore restarted = cluster.start(lagging);
+            MemberStore restarted = cluster.start(lagging);
             assertThat(LoopbackCluster.put(restarted, "last", "")).isEqualTo(2 * RAISED + 1);
             assertThat(LoopbackCluster.get(restarted.range(
                                     Op.Range.of(KeyRange.single(Bytes.utf8("key"))), ReadLevel.LINEARIZABLE))
@@ -72,14 +73,14 @@ class RaisedRevisionTest {
     @Test
     void backupOfARaisedStoreRestores() throws Exception {
         Path backup = folder.resolve("backup");
-        try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(folder.resolve("first")))) {
+        try (MemberStore store = MemberStore.open(DatastoreConfig.inDirectory(folder.resolve("first")))) {
             LoopbackCluster.put(store, "key", "value");
             raise(store, RAISED);
             assertThat(store.backup(backup).revision()).isEqualTo(RAISED);
             assertThatThrownBy(() -> raise(store, Long.MAX_VALUE)).hasMessageContaining("must be 1 to");
         }
 
-        assertThat(Datastore.restore(backup, DatastoreConfig.inDirectory(folder.resolve("second")))
+        assertThat(MemberStore.restore(backup, DatastoreConfig.inDirectory(folder.resolve("second")))
                         .revision())
                 .isEqualTo(RAISED);
     }

@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorlite.datastore.DatastoreException.Kind;
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.datastore.internal.replication.CommittedEntry;
+import io.quorlite.datastore.internal.replication.Replica;
+import io.quorlite.datastore.internal.replication.Replication;
 import io.quorlite.internal.failure.ExceptionMapper;
 import io.quorlite.internal.integrity.HashTrail;
 import io.quorlite.internal.integrity.repair.Integrity;
@@ -15,12 +19,9 @@ import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.Op;
 import io.quorlite.mvcc.OpResult;
-import io.quorlite.replication.CommittedEntry;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.PeerAddress;
 import io.quorlite.replication.RemovedFromClusterException;
-import io.quorlite.replication.Replica;
-import io.quorlite.replication.Replication;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
 import java.io.IOException;
@@ -49,7 +50,7 @@ class RebuildStepsTest {
     void writeSentDuringRebuildHasUnknownOutcome() throws Exception {
         ScriptedFollower log = new ScriptedFollower(true);
         Path copy = temp.resolve("copy.db");
-        try (Datastore store = open("d", log)) {
+        try (MemberStore store = open("d", log)) {
             DatastoreAccess.node(store).replica().copyTo(copy);
             for (int i = 0; i < Proposer.IN_FLIGHT_MAX; i++) {
                 store.put(put("sent"));
@@ -73,7 +74,7 @@ class RebuildStepsTest {
     void memberStopsAfterReceivingCorruptSnapshot() throws Exception {
         ScriptedFollower log = new ScriptedFollower(true);
         Path copy = Files.write(temp.resolve("copy.db"), new byte[8192]);
-        try (Datastore store = open("d", log)) {
+        try (MemberStore store = open("d", log)) {
             assertThatThrownBy(() -> replica(log).install(copy))
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining("received is corrupt");
@@ -86,7 +87,7 @@ class RebuildStepsTest {
 
     @Test
     void divergedMemberRefusesToSendSnapshot() throws Exception {
-        try (Datastore store = open("d", new ScriptedFollower(true))) {
+        try (MemberStore store = open("d", new ScriptedFollower(true))) {
             HashTrail trail = DatastoreAccess.node(store).integrity().trail();
             assertThat(trail.markDiverged(trail.generation())).isTrue();
 
@@ -98,7 +99,7 @@ class RebuildStepsTest {
 
     @Test
     void verdictOnReplacedDatabaseDoesNotAffectNewOne() throws Exception {
-        try (Datastore store = open("d", new ScriptedFollower(true))) {
+        try (MemberStore store = open("d", new ScriptedFollower(true))) {
             Integrity integrity = DatastoreAccess.node(store).integrity();
             assertThat(integrity.trail().markDiverged(integrity.trail().generation()))
                     .isTrue();
@@ -114,7 +115,7 @@ class RebuildStepsTest {
 
     @Test
     void onlyVoterWithLearnerKeepsServingAfterCorruptRead() throws Exception {
-        try (Datastore store = open("d", new ScriptedFollower(false))) {
+        try (MemberStore store = open("d", new ScriptedFollower(false))) {
             DatastoreAccess.node(store).integrity().readFailed(DAMAGE);
 
             assertThat(DatastoreAccess.node(store).state().outOfService()).isNull();
@@ -127,12 +128,12 @@ class RebuildStepsTest {
     void appliedTermMatchesAppliedIndexUntilRebuildFinishes() throws Exception {
         Path copy = temp.resolve("copy.db");
         ScriptedReplication further = new ScriptedReplication();
-        try (Datastore store = open("further", further)) {
+        try (MemberStore store = open("further", further)) {
             replica(further).apply(List.of(entry(1, 1), entry(2, 5)));
             DatastoreAccess.node(store).replica().copyTo(copy);
         }
         ScriptedReplication log = new ScriptedReplication();
-        try (Datastore store = open("d", log)) {
+        try (MemberStore store = open("d", log)) {
             replica(log).apply(List.of(entry(1, 1)));
             StoreState state = DatastoreAccess.node(store).state();
             state.takeOutOfService(ExceptionMapper.outOfService());
@@ -149,14 +150,14 @@ class RebuildStepsTest {
     void openWaitingForSnapshotFailsIfMemberStops() throws Exception {
         String key = "a-key-that-rots";
         ScriptedReplication before = new ScriptedReplication();
-        try (Datastore store = open("d", before)) {
+        try (MemberStore store = open("d", before)) {
             var unused = store.put(put(key));
             replica(before).apply(List.of(new CommittedEntry(1, 1, before.take().entry())));
         }
         Files.writeString(temp.resolve("d/VERSION"), "quorlite 2\n"); // format 2 means that peers can send a snapshot
         flip(temp.resolve("d/db/quorlite.db"), key);
         ScriptedFollower log = new ScriptedFollower(true);
-        CompletableFuture<Datastore> opening = CompletableFuture.supplyAsync(() -> {
+        CompletableFuture<MemberStore> opening = CompletableFuture.supplyAsync(() -> {
             try {
                 return open("d", log);
             } catch (IOException e) {
@@ -181,7 +182,7 @@ class RebuildStepsTest {
         Files.write(file, content);
     }
 
-    private Datastore open(String name, Replication log) throws IOException {
+    private MemberStore open(String name, Replication log) throws IOException {
         Member self = new Member(0, "default", new PeerAddress("127.0.0.1", 2380), false);
         return DatastoreAccess.open(
                 DatastoreConfig.builder(temp.resolve(name))

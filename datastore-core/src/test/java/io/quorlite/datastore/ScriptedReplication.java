@@ -1,13 +1,13 @@
 package io.quorlite.datastore;
 
+import io.quorlite.datastore.internal.replication.MemberChange;
+import io.quorlite.datastore.internal.replication.ProposalListener;
+import io.quorlite.datastore.internal.replication.Replica;
+import io.quorlite.datastore.internal.replication.Replication;
 import io.quorlite.internal.command.CommandCodec;
 import io.quorlite.internal.command.Proposal;
 import io.quorlite.replication.Member;
-import io.quorlite.replication.MemberChange;
 import io.quorlite.replication.MemberProgress;
-import io.quorlite.replication.ProposalListener;
-import io.quorlite.replication.Replica;
-import io.quorlite.replication.Replication;
 import io.quorlite.replication.ReplicationStatus;
 import java.util.ArrayList;
 import java.util.List;

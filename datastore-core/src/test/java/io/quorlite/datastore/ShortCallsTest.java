@@ -3,6 +3,8 @@ package io.quorlite.datastore;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.datastore.internal.ResumingWatch;
 import io.quorlite.jdbc.Transactions;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyEvent;
@@ -41,11 +43,11 @@ class ShortCallsTest {
     Path folder;
 
     private final BlockingQueue<KeyEvent> events = new LinkedBlockingQueue<>();
-    private Datastore store;
+    private MemberStore store;
 
     @BeforeEach
     void open() throws IOException {
-        store = Datastore.open(DatastoreConfig.inDirectory(folder));
+        store = MemberStore.open(DatastoreConfig.inDirectory(folder));
     }
 
     @AfterEach

@@ -4,6 +4,7 @@ import static io.quorlite.testing.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
 import java.math.BigDecimal;
@@ -51,7 +52,7 @@ class SqlOptionsTest {
                 execute(connection, "INSERT INTO person VALUES ('Émile', shout('é')), ('ann', shout('a'))");
             }
             int next = cluster.follower();
-            Datastore successor = cluster.member(next);
+            MemberStore successor = cluster.member(next);
             LoopbackCluster.get(cluster.member(cluster.leader())
                     .transferLeadership(successor.status().replication().memberId()));
             await("the new leader", () -> cluster.leader() == next);
@@ -59,27 +60,27 @@ class SqlOptionsTest {
                 execute(connection, "INSERT INTO person VALUES ('Bob', shout('b'))");
                 execute(connection, "VACUUM");
             }
-            for (Datastore member : cluster.members()) {
+            for (MemberStore member : cluster.members()) {
                 checkPersons(member);
             }
             cluster.member(cluster.follower()).backup(backup);
             successor.restoreCluster(backup, true, sentBytes -> {});
-            for (Datastore member : cluster.members()) {
+            for (MemberStore member : cluster.members()) {
                 await("the restored database", () -> isReadable(member));
                 checkPersons(member);
             }
         }
         DatastoreConfig restored = withExtensions(DatastoreConfig.builder(temp.resolve("restored")))
                 .build();
-        Datastore.restore(backup, restored);
-        try (Datastore store = Datastore.open(restored);
+        MemberStore.restore(backup, restored);
+        try (MemberStore store = MemberStore.open(restored);
                 Connection connection = connect(store)) {
             checkPersons(store);
             execute(connection, "INSERT INTO person VALUES ('cy', shout('c'))");
             assertThat(column(connection, "SELECT loud FROM person INDEXED BY by_shout WHERE shout(name) = 'CY'"))
                     .containsExactly("C");
         }
-        try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(restored.directory()));
+        try (MemberStore store = MemberStore.open(DatastoreConfig.inDirectory(restored.directory()));
                 Connection connection = connect(store)) {
             assertThatThrownBy(() -> execute(connection, "INSERT INTO person(name) VALUES ('di')"))
                     .hasMessageMatching("(?s).*(folded|shout).*");
@@ -88,7 +89,7 @@ class SqlOptionsTest {
         }
     }
 
-    private static boolean isReadable(Datastore store) {
+    private static boolean isReadable(MemberStore store) {
         try (Connection connection = connect(store)) {
             return !column(connection, "SELECT count(*) FROM person").isEmpty();
         } catch (SQLException notYet) {
@@ -96,7 +97,7 @@ class SqlOptionsTest {
         }
     }
 
-    private static void checkPersons(Datastore store) throws SQLException {
+    private static void checkPersons(MemberStore store) throws SQLException {
         try (Connection connection = connect(store)) {
             assertThat(column(connection, "SELECT name || loud FROM person ORDER BY name"))
                     .containsExactly("annA", "BobB", "ÉmileÉ");
@@ -122,7 +123,7 @@ class SqlOptionsTest {
                         true,
                         arguments -> String.valueOf(arguments.get(0)).toLowerCase(Locale.ROOT))
                 .build();
-        try (Datastore store = Datastore.open(config);
+        try (MemberStore store = MemberStore.open(config);
                 Connection connection = connect(store)) {
             for (String value : List.of("NULL", "9223372036854775807", "1.5", "''", "'é😀'", "X''", "X'00FF'")) {
                 assertThat(column(connection, "SELECT quote(same(" + value + "))"))
@@ -142,7 +143,7 @@ class SqlOptionsTest {
         DatastoreConfig config = DatastoreConfig.builder(temp)
                 .sqlFunction("parse", 1, false, arguments -> Long.parseLong(String.valueOf(arguments.get(0))))
                 .build();
-        try (Datastore store = Datastore.open(config);
+        try (MemberStore store = MemberStore.open(config);
                 Connection connection = connect(store)) {
             execute(connection, "CREATE TABLE t(x)");
             assertThatThrownBy(() -> execute(connection, "CREATE INDEX i ON t(parse(x))"))
@@ -162,7 +163,7 @@ class SqlOptionsTest {
     void collationThatThrowsFailsOnlyItsStatement() throws Exception {
         AtomicBoolean broken = new AtomicBoolean();
         Comparator<String> numeric = Comparator.comparingInt(text -> Integer.parseInt(broken.get() ? "broken" : text));
-        try (Datastore store = Datastore.open(DatastoreConfig.builder(temp)
+        try (MemberStore store = MemberStore.open(DatastoreConfig.builder(temp)
                         .sqlCollation("number", numeric)
                         .build());
                 Connection connection = connect(store)) {
@@ -213,7 +214,7 @@ class SqlOptionsTest {
         long comparisons = Runtime.getRuntime().maxMemory() / 100_000;
         String query = NUMBERS
                 + "SELECT count(*) FROM n WHERE (i || hex(zeroblob(50000))) = hex(zeroblob(50000)) COLLATE folded";
-        try (Datastore store = Datastore.open(
+        try (MemberStore store = MemberStore.open(
                         withExtensions(DatastoreConfig.builder(temp)).build());
                 Connection connection = connect(store)) {
             assertThatThrownBy(() -> execute(connection, query.formatted(comparisons)))
@@ -229,7 +230,7 @@ class SqlOptionsTest {
         DatastoreConfig config = DatastoreConfig.builder(temp)
                 .sqlFunction("ticket", 0, false, arguments -> calls.incrementAndGet())
                 .build();
-        try (Datastore store = Datastore.open(config);
+        try (MemberStore store = MemberStore.open(config);
                 Connection first = connect(store);
                 Connection second = connect(store)) {
             execute(first, "CREATE TABLE t(x)");
@@ -246,7 +247,7 @@ class SqlOptionsTest {
 
     @Test
     void cancelsWriteStatementAfterTheConfiguredTimeout() throws Exception {
-        try (Datastore store = Datastore.open(DatastoreConfig.builder(temp)
+        try (MemberStore store = MemberStore.open(DatastoreConfig.builder(temp)
                         .sqlStatementTimeout(Duration.ofMillis(50))
                         .build());
                 Connection connection = connect(store)) {
@@ -287,7 +288,7 @@ class SqlOptionsTest {
                 .hasMessageContaining("registered twice");
     }
 
-    private static Connection connect(Datastore store) throws SQLException {
+    private static Connection connect(MemberStore store) throws SQLException {
         return store.databases().dataSource("app").getConnection();
     }
 

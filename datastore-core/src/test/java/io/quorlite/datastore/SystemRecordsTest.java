@@ -5,6 +5,7 @@ import static io.quorlite.datastore.LoopbackCluster.put;
 import static io.quorlite.testing.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.raft.memory.MemoryGroup;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.replication.Member;
@@ -37,11 +38,11 @@ class SystemRecordsTest {
             new Member(1, "n1", new PeerAddress("127.0.0.1", 1), false),
             new Member(2, "n2", new PeerAddress("127.0.0.1", 2), true)));
 
-    private Datastore open(long member) throws Exception {
+    private MemberStore open(long member) throws Exception {
         return open(member, group);
     }
 
-    private Datastore open(long member, MemoryGroup group) throws Exception {
+    private MemberStore open(long member, MemoryGroup group) throws Exception {
         return DatastoreAccess.open(
                 DatastoreConfig.builder(temp.resolve("n" + member))
                         .name("n" + member)
@@ -51,7 +52,7 @@ class SystemRecordsTest {
 
     @Test
     void changeIsVisibleLocallyWhenCommitCompletes() throws Exception {
-        try (Datastore store = open(1)) {
+        try (MemberStore store = open(1)) {
             SystemRecords records = store.system();
             long revision = store.revision();
 
@@ -68,7 +69,7 @@ class SystemRecordsTest {
 
     @Test
     void onlyOneOfConcurrentConditionalDeletesSucceeds() throws Exception {
-        try (Datastore store = open(1)) {
+        try (MemberStore store = open(1)) {
             get(store.system().commit(SystemTxn.put("token/a", ONE)));
             SystemTxn consume = new SystemTxn(
                     List.of(new SystemTxn.Condition("token/a", 1)), List.of(new SystemTxn.Change("token/a", null)));
@@ -89,8 +90,8 @@ class SystemRecordsTest {
 
     @Test
     void learnerWritesRecordsAndSeesOthersChanges() throws Exception {
-        try (Datastore leader = open(1);
-                Datastore learner = open(2)) {
+        try (MemberStore leader = open(1);
+                MemberStore learner = open(2)) {
             get(learner.system().commit(SystemTxn.put("a", ONE)));
             get(leader.system().sync());
             assertThat(leader.system().get("a")).isPresent();
@@ -104,7 +105,7 @@ class SystemRecordsTest {
     @Test
     void notifiesListenersOnlyOfAppliedChanges() throws Exception {
         Member alone = new Member(1, "n1", new PeerAddress("127.0.0.1", 1), false);
-        try (Datastore store = open(1, new MemoryGroup(List.of(alone)))) {
+        try (MemberStore store = open(1, new MemoryGroup(List.of(alone)))) {
             await(
                     "what it says by itself",
                     () -> store.system().list("version/").size() == 2);
@@ -128,17 +129,17 @@ class SystemRecordsTest {
 
     @Test
     void recordsSurviveRestart() throws Exception {
-        try (Datastore store = open(1)) {
+        try (MemberStore store = open(1)) {
             get(store.system().commit(SystemTxn.put("a", ONE)));
         }
-        try (Datastore store = open(1)) {
+        try (MemberStore store = open(1)) {
             assertThat(store.system().get("a")).contains(new SystemRecord("a", ONE, 1));
         }
     }
 
     @Test
     void rejectsTransactionLargerThanEntryLimit() throws Exception {
-        try (Datastore store = open(1)) {
+        try (MemberStore store = open(1)) {
             List<SystemTxn.Change> large = new ArrayList<>();
             for (int i = 0; i < SystemTxn.CHANGES_MAX; i++) {
                 large.add(new SystemTxn.Change("a" + i, Bytes.wrap(new byte[SystemTxn.VALUE_BYTES_MAX])));
@@ -158,16 +159,16 @@ class SystemRecordsTest {
             int lagging = cluster.follower();
             get(cluster.member(lagging).system().commit(SystemTxn.put("before", ONE)));
             cluster.stop(lagging);
-            Datastore leader = cluster.member(cluster.leader());
+            MemberStore leader = cluster.member(cluster.leader());
             get(leader.system().commit(SystemTxn.put("before", TWO)));
             for (int i = 0; i < 200; i++) {
                 put(leader, "key", "value-" + i);
             }
-            for (Datastore store : cluster.members()) {
+            for (MemberStore store : cluster.members()) {
                 get(store.compactLog());
             }
 
-            Datastore back = cluster.start(lagging);
+            MemberStore back = cluster.start(lagging);
             AtomicInteger heard = new AtomicInteger();
             back.system().listen(heard::incrementAndGet);
 

@@ -2,6 +2,7 @@ package io.quorlite.datastore;
 
 import static io.quorlite.testing.Polling.await;
 
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.sql.storage.SqlDatabase;
 import io.quorlite.jdbc.session.Condition;
 import io.quorlite.jdbc.session.Request;
@@ -19,14 +20,14 @@ import org.jspecify.annotations.Nullable;
 /** SQL helpers for tests, and a background client that writes continuously. */
 @SafetyVerdict
 public final class TestSqlClient implements AutoCloseable {
-    private final Callable<Datastore> leader;
+    private final Callable<MemberStore> leader;
     private final AtomicInteger written = new AtomicInteger();
     private final Thread thread = new Thread(this::write, "sql-client");
     private volatile boolean closed;
     private volatile @Nullable Throwable failure;
 
     /** Starts inserting the numbers 0, 1, 2, ... into the table {@code numbers} of the database {@code app}. */
-    public TestSqlClient(Callable<Datastore> leader) {
+    public TestSqlClient(Callable<MemberStore> leader) {
         this.leader = leader;
         thread.start();
     }
@@ -66,7 +67,7 @@ public final class TestSqlClient implements AutoCloseable {
     }
 
     /** Runs an idempotent statement, retrying after a conflict, an unreachable leader or an unknown outcome. */
-    public static void repeat(Callable<Datastore> leader, String name, String sql) throws Exception {
+    public static void repeat(Callable<MemberStore> leader, String name, String sql) throws Exception {
         while (true) {
             try {
                 run(leader.call(), name, sql);
@@ -82,7 +83,7 @@ public final class TestSqlClient implements AutoCloseable {
         }
     }
 
-    static @Nullable Rows run(Datastore store, String name, String sql) throws SessionException {
+    static @Nullable Rows run(MemberStore store, String name, String sql) throws SessionException {
         SqlDatabase database = Objects.requireNonNull(DatastoreAccess.database(store, name), name);
         try (Session session = store.node().sql().sessions().session(database)) {
             return session.execute(Request.of(sql)).all().get(0).rows();
@@ -90,7 +91,7 @@ public final class TestSqlClient implements AutoCloseable {
     }
 
     /** Returns the first column of a query's rows, retrying while the member is still waiting for the database. */
-    public static List<Object> awaitValues(Datastore store, String name, String query) throws Exception {
+    public static List<Object> awaitValues(MemberStore store, String name, String query) throws Exception {
         List<Object> values = new ArrayList<>();
         await("the database " + name, () -> {
             try {
@@ -106,7 +107,7 @@ public final class TestSqlClient implements AutoCloseable {
     }
 
     /** Returns the first column of a query's rows. */
-    public static List<Object> values(Datastore store, String name, String query) throws SessionException {
+    public static List<Object> values(MemberStore store, String name, String query) throws SessionException {
         List<Object> values = new ArrayList<>();
         for (Object[] row :
                 Objects.requireNonNull(run(store, name, query)).first().rows()) {

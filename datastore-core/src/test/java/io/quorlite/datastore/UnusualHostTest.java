@@ -2,6 +2,7 @@ package io.quorlite.datastore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.Op;
 import io.quorlite.testing.Full;
@@ -30,7 +31,7 @@ class UnusualHostTest {
         private Program() {}
 
         public static void main(String[] arguments) {
-            try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(Path.of("data")))) {
+            try (MemberStore store = MemberStore.open(DatastoreConfig.inDirectory(Path.of("data")))) {
                 store.put(Op.Put.of(Bytes.utf8("greeting"), Bytes.utf8("hello")))
                         .join();
                 System.out.println("has written");

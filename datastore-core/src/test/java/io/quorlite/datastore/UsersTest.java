@@ -4,12 +4,14 @@ import static io.quorlite.datastore.LoopbackCluster.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorlite.auth.AuthChange;
-import io.quorlite.auth.AuthException;
-import io.quorlite.auth.AuthException.Kind;
-import io.quorlite.auth.Caller;
-import io.quorlite.auth.Permission;
-import io.quorlite.auth.Permission.Access;
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.datastore.internal.StoreClient;
+import io.quorlite.datastore.internal.auth.AuthChange;
+import io.quorlite.datastore.internal.auth.AuthException;
+import io.quorlite.datastore.internal.auth.AuthException.Kind;
+import io.quorlite.datastore.internal.auth.Caller;
+import io.quorlite.datastore.internal.auth.Permission;
+import io.quorlite.datastore.internal.auth.Permission.Access;
 import io.quorlite.internal.raft.memory.MemoryGroup;
 import io.quorlite.internal.raft.memory.MemoryReplication;
 import io.quorlite.mvcc.Bytes;
@@ -48,8 +50,8 @@ class UsersTest {
             new Member(1, "n1", new PeerAddress("127.0.0.1", 1), false),
             new Member(2, "n2", new PeerAddress("127.0.0.1", 2), true)));
 
-    private Datastore store;
-    private Datastore other;
+    private MemberStore store;
+    private MemberStore other;
     private StoreClient alice;
 
     @BeforeEach
@@ -67,7 +69,7 @@ class UsersTest {
         alice = login("alice");
     }
 
-    private Datastore open(long member) throws Exception {
+    private MemberStore open(long member) throws Exception {
         return DatastoreAccess.open(
                 DatastoreConfig.builder(temp.resolve("n" + member))
                         .name("n" + member)
@@ -278,9 +280,9 @@ class UsersTest {
         Path backup = temp.resolve("backup");
         store.backup(backup);
         DatastoreConfig config = DatastoreConfig.inDirectory(temp.resolve("restored"));
-        Datastore.restore(backup, config);
+        MemberStore.restore(backup, config);
 
-        try (Datastore restored =
+        try (MemberStore restored =
                 DatastoreAccess.open(config, (settings, identity, directory) -> MemoryReplication.single())) {
             refused(Kind.USER_NAME_EMPTY, restored.client(Caller.NOBODY).put(Op.Put.of(MINE, MINE)));
             refused(Kind.AUTH_OLD_REVISION, restored.client(alice.caller()).put(Op.Put.of(MINE, MINE)));

@@ -1,5 +1,6 @@
 package io.quorlite.datastore;
 
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.support.Futures;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.Op;
@@ -57,12 +58,12 @@ public final class Writers {
     private void write(int writer) {
         for (int i = 0; !stopped; i++) {
             String key = "writer-" + writer + "-" + i;
-            List<Datastore> members = cluster.members();
+            List<MemberStore> members = cluster.members();
             write(members.get(i % members.size()), key);
         }
     }
 
-    private void write(Datastore store, String key) {
+    private void write(MemberStore store, String key) {
         try {
             store.put(Op.Put.of(Bytes.utf8(key), Bytes.utf8("value"))).get(30, TimeUnit.SECONDS);
             add(acknowledged, key);

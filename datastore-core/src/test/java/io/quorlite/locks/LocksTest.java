@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.datastore.DatastoreException.Kind;
 import io.quorlite.datastore.ReadLevel;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
 import io.quorlite.mvcc.KeyValue;
@@ -44,12 +44,12 @@ class LocksTest {
     Path folder;
 
     private final ExecutorService threads = Executors.newCachedThreadPool();
-    private Datastore store;
+    private MemberStore store;
     private Locks locks;
 
     @BeforeEach
     void open() throws Exception {
-        store = Datastore.open(DatastoreConfig.inDirectory(folder.resolve("data")));
+        store = MemberStore.open(DatastoreConfig.inDirectory(folder.resolve("data")));
         locks = Locks.of(store);
     }
 

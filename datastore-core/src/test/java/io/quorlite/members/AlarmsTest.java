@@ -2,6 +2,7 @@ package io.quorlite.members;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorlite.datastore.internal.MemberAlarms;
 import io.quorlite.internal.membership.IdleReplica;
 import io.quorlite.internal.membership.MapRecords;
 import io.quorlite.internal.raft.memory.MemoryGroup;
@@ -23,8 +24,8 @@ class AlarmsTest {
             .toList());
     private final MapRecords records = new MapRecords();
     private Set<Type> found = Set.of();
-    private final Alarms one = new Alarms(member(1), records, () -> found);
-    private final Alarms two = new Alarms(member(2), records, Set::of);
+    private final MemberAlarms one = new MemberAlarms(member(1), records, () -> found);
+    private final MemberAlarms two = new MemberAlarms(member(2), records, Set::of);
 
     private MemoryReplication member(long id) {
         MemoryReplication member = group.member(id, Runnable::run);
@@ -66,7 +67,7 @@ class AlarmsTest {
 
     @Test
     void limitsNumberOfRaisedAlarms() {
-        for (int id = 0; id < Alarms.RAISED_MAX; id++) {
+        for (int id = 0; id < MemberAlarms.RAISED_MAX; id++) {
             assertThat(one.raise(new Alarm(id, Type.NOSPACE)).join()).isTrue();
         }
 

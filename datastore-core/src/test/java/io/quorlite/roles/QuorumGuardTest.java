@@ -1,11 +1,12 @@
 package io.quorlite.roles;
 
-import static io.quorlite.roles.QuorumGuard.Action.DEMOTE;
-import static io.quorlite.roles.QuorumGuard.Action.REMOVE;
-import static io.quorlite.roles.QuorumGuard.Action.SHUT_OUT;
-import static io.quorlite.roles.QuorumGuard.Action.STOP;
+import static io.quorlite.datastore.internal.QuorumGuard.Action.DEMOTE;
+import static io.quorlite.datastore.internal.QuorumGuard.Action.REMOVE;
+import static io.quorlite.datastore.internal.QuorumGuard.Action.SHUT_OUT;
+import static io.quorlite.datastore.internal.QuorumGuard.Action.STOP;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorlite.datastore.internal.QuorumGuard;
 import io.quorlite.internal.membership.roles.RoleMembers;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

@@ -1,11 +1,6 @@
 package io.quorlite.etcd;
 
-import io.quorlite.etcd.internal.ServerHostSettings;
-import io.quorlite.etcd.internal.service.RequestLimits;
 import io.quorlite.server.ClientLimits;
-import io.quorlite.server.internal.grpc.ClientListener;
-import io.quorlite.server.internal.grpc.ConnectionSecurity;
-import io.quorlite.server.internal.grpc.PortConfig;
 import io.quorlite.tls.CertificateCheck;
 import io.quorlite.tls.TlsIdentity;
 import java.net.InetSocketAddress;
@@ -14,7 +9,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,7 +27,6 @@ import org.jspecify.annotations.Nullable;
  *     {@code --watch-progress-notify-interval}, or null to keep the store's setting
  * @param pageOrigins the CORS origins that may call the JSON API, such as {@code https://ui.example.org}, or {@code *}
  *     for all, like etcd's {@code --cors}
- * @param access how clients authenticate while authentication is enabled
  */
 public record EtcdServerConfig(
         List<SocketAddress> listen,
@@ -44,8 +37,7 @@ public record EtcdServerConfig(
         @Nullable Security security,
         @Nullable ClientLimits clients,
         @Nullable Duration watchProgressInterval,
-        Set<String> pageOrigins,
-        AccessConfig access) {
+        Set<String> pageOrigins) {
     /**
      * The etcd version that the server reports by default: the newest one whose features are fully implemented. A
      * Kubernetes API server that sees this version enables its features that rely on watch progress notifications.
@@ -66,7 +58,7 @@ public record EtcdServerConfig(
         }
     }
 
-    ClientLimits clientLimits() {
+    public ClientLimits clientLimits() {
         return clients == null ? ClientLimits.ofThisProcess() : clients;
     }
 
@@ -77,31 +69,6 @@ public record EtcdServerConfig(
      * @param check an additional check of a client's certificate after chain validation
      */
     public record Security(TlsIdentity identity, CertificateCheck check) {}
-
-    private @Nullable ConnectionSecurity connectionSecurity(ServerHostSettings host) {
-        if (security == null) {
-            return null;
-        }
-        ConnectionSecurity tls = new ConnectionSecurity(security.identity(), security.check()).withRoles(host.roles());
-        return host.nativeTls() ? tls.preferringNative(security.identity()) : tls;
-    }
-
-    /**
-     * Returns the subset of these settings that the gRPC server's network layer needs: addresses, TLS, limits and CORS
-     * origins.
-     */
-    PortConfig port(ClientLimits limits, ServerHostSettings host) {
-        return new PortConfig(
-                Stream.concat(host.listeners().stream(), ClientListener.of(listen, connectionSecurity(host)).stream())
-                        .toList(),
-                host.keepAlive(),
-                electionTimeout,
-                new RequestLimits(requestBytesMax).messageBytesMax(),
-                concurrentStreamsMax,
-                limits,
-                pageOrigins,
-                host.hostMetrics());
-    }
 
     /** Returns the cluster version: the major and minor numbers of the reported version, with patch level 0. */
     public String clusterVersion() {
@@ -129,7 +96,6 @@ public record EtcdServerConfig(
         private @Nullable ClientLimits clients;
         private @Nullable Duration watchProgressInterval;
         private Set<String> pageOrigins = Set.of();
-        private AccessConfig access = AccessConfig.DEFAULT;
 
         private Builder() {}
 
@@ -198,12 +164,6 @@ public record EtcdServerConfig(
             return this;
         }
 
-        /** Sets how clients authenticate while authentication is enabled. */
-        public Builder access(AccessConfig access) {
-            this.access = access;
-            return this;
-        }
-
         /**
          * Returns the settings.
          *
@@ -220,8 +180,7 @@ public record EtcdServerConfig(
                     security,
                     clients,
                     watchProgressInterval,
-                    pageOrigins,
-                    access);
+                    pageOrigins);
         }
     }
 }

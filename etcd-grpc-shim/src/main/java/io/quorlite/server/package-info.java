@@ -1,4 +1,4 @@
-/** The resource limits and call metrics of an {@link io.quorlite.etcd.EtcdServer}. */
+/** The resource limits of an {@link io.quorlite.etcd.EtcdServer}. */
 @NullMarked
 package io.quorlite.server;
 

@@ -2,8 +2,9 @@ package io.quorlite.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.etcd.internal.host.RunningServer;
 import io.quorlite.server.ClientLimits;
 import io.quorlite.server.internal.flow.ReachedLimits;
 import io.quorlite.testing.Full;
@@ -36,8 +37,8 @@ class AcceptLimitTest {
     @Test
     void connectionsBeyondTheLimitWaitUntilOthersEnd(@TempDir Path directory) throws Exception {
         List<Socket> idle = new ArrayList<>();
-        try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(directory));
-                EtcdServer server = EtcdServer.start(
+        try (MemberStore store = MemberStore.open(DatastoreConfig.inDirectory(directory));
+                RunningServer server = RunningServer.start(
                         store,
                         EtcdServerConfig.builder()
                                 .listen("127.0.0.1", 0)
@@ -76,8 +77,8 @@ class AcceptLimitTest {
     void unixSocketServesAsManyConnectionsAsTcp(@TempDir Path directory) throws Exception {
         Path socket = directory.resolve("etcd.sock");
         List<SocketChannel> clients = new ArrayList<>();
-        try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(directory.resolve("data")));
-                EtcdServer unused = EtcdServer.start(
+        try (MemberStore store = MemberStore.open(DatastoreConfig.inDirectory(directory.resolve("data")));
+                RunningServer unused = RunningServer.start(
                         store,
                         EtcdServerConfig.builder()
                                 .listen("127.0.0.1", 0)
@@ -104,8 +105,8 @@ class AcceptLimitTest {
     void tcpUsesAllConnectionsButTheReserveOfTheUnixSocket(@TempDir Path directory) throws Exception {
         UnixDomainSocketAddress socket = UnixDomainSocketAddress.of(directory.resolve("etcd.sock"));
         List<Socket> clients = new ArrayList<>();
-        try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(directory.resolve("data")));
-                EtcdServer server = EtcdServer.start(
+        try (MemberStore store = MemberStore.open(DatastoreConfig.inDirectory(directory.resolve("data")));
+                RunningServer server = RunningServer.start(
                         store,
                         EtcdServerConfig.builder()
                                 .listen("127.0.0.1", 0)

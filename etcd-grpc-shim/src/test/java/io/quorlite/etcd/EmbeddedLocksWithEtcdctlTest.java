@@ -4,9 +4,10 @@ import static io.quorlite.testing.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.ReadLevel;
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.etcd.internal.host.RunningServer;
 import io.quorlite.etcd.reference.RealEtcd;
 import io.quorlite.locks.ElectedLeader;
 import io.quorlite.locks.FencedLock;
@@ -48,14 +49,14 @@ class EmbeddedLocksWithEtcdctlTest {
     Path folder;
 
     private final List<Process> processes = new ArrayList<>();
-    private Datastore store;
-    private EtcdServer server;
+    private MemberStore store;
+    private RunningServer server;
     private Locks locks;
 
     @BeforeEach
     void start() throws Exception {
-        store = Datastore.open(DatastoreConfig.inDirectory(folder.resolve("data")));
-        server = EtcdServer.start(
+        store = MemberStore.open(DatastoreConfig.inDirectory(folder.resolve("data")));
+        server = RunningServer.start(
                 store, EtcdServerConfig.builder().listen("127.0.0.1", 0).build());
         locks = Locks.of(store);
         assumeTrue(RealEtcd.binDirectory().isPresent(), RealEtcd.MISSING);

@@ -10,8 +10,9 @@ import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.StreamObserver;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.etcd.internal.host.RunningServer;
 import io.quorlite.etcd.proto.rpc.CompactionRequest;
 import io.quorlite.etcd.proto.rpc.DeleteRangeRequest;
 import io.quorlite.etcd.proto.rpc.KVGrpc;
@@ -57,8 +58,8 @@ class EtcdResponseParityTest {
         Optional<Path> binary = RealEtcd.binDirectory();
         assumeTrue(binary.isPresent(), "etcd is not installed; .ci/install-etcd unpacks it");
         List<String> ours;
-        try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(directory.resolve("data")));
-                EtcdServer server = EtcdServer.start(
+        try (MemberStore store = MemberStore.open(DatastoreConfig.inDirectory(directory.resolve("data")));
+                RunningServer server = RunningServer.start(
                         store, EtcdServerConfig.builder().listen("127.0.0.1", 0).build())) {
             ours = answers(server.port());
         }

@@ -20,8 +20,10 @@ import io.grpc.reflection.v1.ServerReflectionResponse;
 import io.grpc.reflection.v1.ServiceResponse;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.etcd.internal.host.ProbeReply;
+import io.quorlite.etcd.internal.host.RunningServer;
 import io.quorlite.etcd.proto.rpc.ClusterGrpc;
 import io.quorlite.etcd.proto.rpc.DowngradeRequest;
 import io.quorlite.etcd.proto.rpc.KVGrpc;
@@ -71,17 +73,17 @@ class EtcdServerTest {
     @TempDir
     Path directory;
 
-    private Datastore store;
-    private EtcdServer server;
+    private MemberStore store;
+    private RunningServer server;
     private ManagedChannel channel;
 
     @BeforeEach
     void start() throws Exception {
-        store = Datastore.open(DatastoreConfig.builder(directory.resolve("data"))
+        store = MemberStore.open(DatastoreConfig.builder(directory.resolve("data"))
                 .clientUrls(List.of("http://example:2379"))
                 .build());
         store.checkLinearizable().get(30, TimeUnit.SECONDS); // health probes fail until there is a leader
-        server = EtcdServer.start(store, config().build());
+        server = RunningServer.start(store, config().build());
         channel = NettyChannelBuilder.forAddress("127.0.0.1", server.port())
                 .usePlaintext()
                 .build();
@@ -187,7 +189,7 @@ class EtcdServerTest {
     void sendsProgressToIdleWatchesAtConfiguredInterval() throws Exception {
         EtcdServerConfig often =
                 config().watchProgressInterval(Duration.ofMillis(100)).build();
-        try (EtcdServer second = EtcdServer.start(store, often)) {
+        try (RunningServer second = RunningServer.start(store, often)) {
             BlockingQueue<WatchResponse> answers = new LinkedBlockingQueue<>();
             StreamObserver<WatchRequest> requests = WatchGrpc.newStub(channel).watch(new StreamObserver<>() {
                 @Override
@@ -293,7 +295,7 @@ class EtcdServerTest {
     @Test
     void bindFailureNamesPortInUse() throws IOException {
         try (ServerSocket taken = new ServerSocket(0)) {
-            assertThatThrownBy(() -> EtcdServer.start(
+            assertThatThrownBy(() -> RunningServer.start(
                             store,
                             EtcdServerConfig.builder()
                                     .listen("0.0.0.0", taken.getLocalPort())
@@ -309,7 +311,7 @@ class EtcdServerTest {
         Path socket = directory.resolve("etcd.sock");
         @SuppressWarnings("deprecation") // as in EventLoops
         EpollEventLoopGroup group = new EpollEventLoopGroup(1);
-        try (EtcdServer both = EtcdServer.start(
+        try (RunningServer both = RunningServer.start(
                 store, config().listen(UnixDomainSocketAddress.of(socket)).build())) {
             ManagedChannel unix = NettyChannelBuilder.forAddress(new DomainSocketAddress(socket.toFile()))
                     .channelType(EpollDomainSocketChannel.class)

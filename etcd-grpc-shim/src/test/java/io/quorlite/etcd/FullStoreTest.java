@@ -4,10 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.DatastoreException;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.etcd.internal.codec.StatusMapper;
+import io.quorlite.etcd.internal.host.RunningServer;
 import io.quorlite.etcd.reference.RealEtcd;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.Op;
@@ -36,8 +37,8 @@ class FullStoreTest {
         assumeTrue(RealEtcd.binDirectory().isPresent(), RealEtcd.MISSING);
         DatastoreConfig small =
                 DatastoreConfig.builder(folder).quotaBytes(2_000_000).build();
-        try (Datastore store = Datastore.open(small);
-                EtcdServer server = EtcdServer.start(
+        try (MemberStore store = MemberStore.open(small);
+                RunningServer server = RunningServer.start(
                         store, EtcdServerConfig.builder().listen("127.0.0.1", 0).build())) {
             fill(store, VALUE_BYTES);
             fill(store, 1);
@@ -58,7 +59,7 @@ class FullStoreTest {
     }
 
     /** Puts values of the given size until the store rejects one for lack of space. */
-    private static void fill(Datastore store, int valueBytes) {
+    private static void fill(MemberStore store, int valueBytes) {
         for (int i = 0; ; i++) {
             try {
                 store.put(put(i, valueBytes)).join();
@@ -73,7 +74,7 @@ class FullStoreTest {
         return Op.Put.of(Bytes.utf8("fill/" + valueBytes + "/" + number), Bytes.wrap(new byte[valueBytes]));
     }
 
-    private static String etcdctl(EtcdServer server, String... arguments) throws IOException, InterruptedException {
+    private static String etcdctl(RunningServer server, String... arguments) throws IOException, InterruptedException {
         return RealEtcd.run(
                 "etcdctl",
                 Stream.concat(

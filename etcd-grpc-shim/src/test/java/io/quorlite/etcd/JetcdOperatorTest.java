@@ -21,6 +21,8 @@ import io.etcd.jetcd.options.GetOption;
 import io.etcd.jetcd.options.WatchOption;
 import io.etcd.jetcd.support.CloseableClient;
 import io.grpc.stub.StreamObserver;
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.etcd.internal.host.RunningServer;
 import io.quorlite.testing.FreePorts;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
@@ -50,14 +52,14 @@ class JetcdOperatorTest {
     @RegisterExtension
     static final ClusterExtension cluster = ClusterExtension.ofThree();
 
-    private static final List<EtcdServer> servers = new ArrayList<>();
+    private static final List<RunningServer> servers = new ArrayList<>();
     private static Client client;
 
     @BeforeAll
     static void start() throws Exception {
         for (TestMember member : cluster.members()) {
-            servers.add(EtcdServer.start(
-                    member.store(),
+            servers.add(RunningServer.start(
+                    MemberStore.of(member.store()),
                     EtcdServerConfig.builder().listen("127.0.0.1", 0).build()));
         }
         client = Client.builder().endpoints(url(0)).build();
@@ -66,7 +68,7 @@ class JetcdOperatorTest {
     @AfterAll
     static void stop() {
         client.close();
-        servers.forEach(EtcdServer::close);
+        servers.forEach(RunningServer::close);
     }
 
     private static String url(int member) {

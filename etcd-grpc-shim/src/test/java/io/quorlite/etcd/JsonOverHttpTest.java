@@ -5,8 +5,9 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonParser;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.etcd.internal.host.RunningServer;
 import io.quorlite.server.ClientLimits;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
@@ -44,15 +45,15 @@ class JsonOverHttpTest {
     @TempDir
     static Path directory;
 
-    private static Datastore store;
-    private static EtcdServer server;
+    private static MemberStore store;
+    private static RunningServer server;
     private static final HttpClient client = HttpClient.newHttpClient();
 
     @BeforeAll
     static void start() throws Exception {
-        store = Datastore.open(DatastoreConfig.inDirectory(directory));
+        store = MemberStore.open(DatastoreConfig.inDirectory(directory));
         store.checkLinearizable().get(30, TimeUnit.SECONDS);
-        server = EtcdServer.start(
+        server = RunningServer.start(
                 store,
                 EtcdServerConfig.builder()
                         .listen("127.0.0.1", 0)
@@ -292,7 +293,7 @@ class JsonOverHttpTest {
                 .listen("127.0.0.1", 0)
                 .clients(new ClientLimits(100, 20, 1 << 20, 1 << 20))
                 .build();
-        try (EtcdServer other = EtcdServer.start(store, small)) {
+        try (RunningServer other = RunningServer.start(store, small)) {
             HttpRequest many = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + other.port() + "/v3/kv/range"))
                     .POST(HttpRequest.BodyPublishers.ofString("{\"x\":[" + "[],".repeat(10_000) + "[]]}"))
                     .build();

@@ -2,8 +2,9 @@ package io.quorlite.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.etcd.internal.host.RunningServer;
 import io.quorlite.etcd.transcript.Transcript;
 import io.quorlite.etcd.transcript.TranscriptReplay;
 import io.quorlite.testing.Full;
@@ -37,7 +38,7 @@ class KubeApiserverTranscriptTest {
     @TempDir
     Path directory;
 
-    private final List<Datastore> stores = new ArrayList<>();
+    private final List<MemberStore> stores = new ArrayList<>();
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
 
     @AfterEach
@@ -61,7 +62,7 @@ class KubeApiserverTranscriptTest {
         opened.push(cluster);
         List<String> endpoints = new ArrayList<>();
         for (TestMember member : cluster.members()) {
-            endpoints.add(serve(member.store()));
+            endpoints.add(serve(MemberStore.of(member.store())));
         }
         replayAgainst(endpoints);
     }
@@ -75,7 +76,7 @@ class KubeApiserverTranscriptTest {
             TranscriptReplay.Report report = replay.run(transcript(), LOST, () -> {
                 stores.get(0).backup(backup);
                 closeAll();
-                Datastore.restore(backup, fresh);
+                MemberStore.restore(backup, fresh);
                 List<String> endpoints = List.of(serve(fresh));
                 return new TranscriptReplay.Restored(endpoints, stores.get(1).revision());
             });
@@ -101,14 +102,14 @@ class KubeApiserverTranscriptTest {
     }
 
     private String serve(DatastoreConfig config) throws IOException {
-        Datastore store = Datastore.open(config);
+        MemberStore store = MemberStore.open(config);
         opened.push(store);
         stores.add(store);
         return serve(store);
     }
 
-    private String serve(Datastore store) throws IOException {
-        EtcdServer server = EtcdServer.start(
+    private String serve(MemberStore store) throws IOException {
+        RunningServer server = RunningServer.start(
                 store, EtcdServerConfig.builder().listen("127.0.0.1", 0).build());
         opened.push(server);
         return "127.0.0.1:" + server.port();

@@ -18,9 +18,10 @@ import io.grpc.Context;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.StreamObserver;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.ReadLevel;
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.etcd.internal.host.RunningServer;
 import io.quorlite.etcd.proto.lock.LockGrpc;
 import io.quorlite.etcd.proto.lock.LockRequest;
 import io.quorlite.mvcc.Bytes;
@@ -53,16 +54,16 @@ class LockAndElectionTest {
     @TempDir
     static Path folder;
 
-    private static Datastore store;
-    private static EtcdServer server;
+    private static MemberStore store;
+    private static RunningServer server;
     private static Client client;
     private static Lock locks;
     private static Election elections;
 
     @BeforeAll
     static void start() throws Exception {
-        store = Datastore.open(DatastoreConfig.inDirectory(folder));
-        server = EtcdServer.start(
+        store = MemberStore.open(DatastoreConfig.inDirectory(folder));
+        server = RunningServer.start(
                 store, EtcdServerConfig.builder().listen("127.0.0.1", 0).build());
         client = Client.builder().endpoints("http://127.0.0.1:" + server.port()).build();
         locks = client.getLockClient();
@@ -141,7 +142,7 @@ class LockAndElectionTest {
         List<ErrorObserver> answers = new ArrayList<>();
         ManagedChannel channel;
         int threads = Thread.activeCount();
-        try (EtcdServer other = EtcdServer.start(store, few)) {
+        try (RunningServer other = RunningServer.start(store, few)) {
             channel = channel(other.port());
             for (int i = 0; i < 21; i++) {
                 answers.add(new ErrorObserver());

@@ -6,8 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.etcd.internal.host.RunningServer;
 import io.quorlite.etcd.proto.rpc.AlarmMember;
 import io.quorlite.etcd.proto.rpc.AlarmRequest;
 import io.quorlite.etcd.proto.rpc.AlarmType;
@@ -41,18 +42,18 @@ import org.junit.jupiter.api.io.TempDir;
 class MaintenanceParityTest {
     private static final int QUOTA_BYTES = 1_000_000;
 
-    private Datastore store;
-    private EtcdServer server;
+    private MemberStore store;
+    private RunningServer server;
     private ManagedChannel channel;
     private KVGrpc.KVBlockingStub kv;
     private MaintenanceGrpc.MaintenanceBlockingStub maintenance;
 
     @BeforeEach
     void start(@TempDir Path directory) throws Exception {
-        store = Datastore.open(
+        store = MemberStore.open(
                 DatastoreConfig.builder(directory).quotaBytes(QUOTA_BYTES).build());
         store.checkLinearizable().get(30, TimeUnit.SECONDS);
-        server = EtcdServer.start(
+        server = RunningServer.start(
                 store, EtcdServerConfig.builder().listen("127.0.0.1", 0).build());
         channel = NettyChannelBuilder.forAddress("127.0.0.1", server.port())
                 .usePlaintext()

@@ -5,8 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.etcd.internal.host.RunningServer;
 import io.quorlite.etcd.internal.service.PeerUrls;
 import io.quorlite.etcd.proto.rpc.ClusterGrpc;
 import io.quorlite.etcd.proto.rpc.MemberAddRequest;
@@ -33,14 +34,14 @@ class MemberUrlsTest {
     @TempDir
     Path folder;
 
-    private Datastore open(DatastoreConfig.Builder config) throws IOException {
-        Datastore store = Datastore.open(config.build());
+    private MemberStore open(DatastoreConfig.Builder config) throws IOException {
+        MemberStore store = MemberStore.open(config.build());
         opened.push(store);
         return store;
     }
 
-    private ClusterGrpc.ClusterBlockingStub serve(Datastore store) throws IOException {
-        EtcdServer server = EtcdServer.start(
+    private ClusterGrpc.ClusterBlockingStub serve(MemberStore store) throws IOException {
+        RunningServer server = RunningServer.start(
                 store, EtcdServerConfig.builder().listen("127.0.0.1", 0).build());
         opened.push(server);
         ManagedChannel channel = NettyChannelBuilder.forAddress("127.0.0.1", server.port())
@@ -59,7 +60,7 @@ class MemberUrlsTest {
 
     @Test
     void updatesTheUrlsOfAMemberWithoutAPeerPort() throws IOException {
-        Datastore store = open(DatastoreConfig.builder(folder));
+        MemberStore store = open(DatastoreConfig.builder(folder));
         var cluster = serve(store);
         long id = store.status().replication().memberId();
 
@@ -72,7 +73,7 @@ class MemberUrlsTest {
 
     @Test
     void reservesAllUrlsOfAMemberUntilItIsRemoved() throws IOException {
-        Datastore store =
+        MemberStore store =
                 open(DatastoreConfig.builder(folder).peerAdvertise(new PeerAddress("127.0.0.1", FreePorts.drawOne())));
         var cluster = serve(store);
         var second = MemberAddRequest.newBuilder().addPeerURLs(URLS.get(1)).build();
@@ -92,7 +93,7 @@ class MemberUrlsTest {
     @Test
     void dialsByAStoredSchemeOnlyAfterAMemberUpdateHasChangedOne() throws Exception {
         TestCa ca = new TestCa("peers");
-        Datastore store = open(DatastoreConfig.builder(folder)
+        MemberStore store = open(DatastoreConfig.builder(folder)
                 .peerSecurity(new DatastoreConfig.PeerSecurity(ca.identity(ca.issue(1)))));
         long id = store.status().replication().memberId();
         PeerAddress address = new PeerAddress("127.0.0.1", 1);

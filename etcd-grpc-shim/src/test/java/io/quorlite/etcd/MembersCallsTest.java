@@ -6,9 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.MemberOutcome;
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.etcd.internal.host.RunningServer;
 import io.quorlite.etcd.proto.rpc.AlarmMember;
 import io.quorlite.etcd.proto.rpc.AlarmRequest;
 import io.quorlite.etcd.proto.rpc.AlarmRequest.AlarmAction;
@@ -58,7 +59,7 @@ class MembersCallsTest {
     private static final List<Served> members = new ArrayList<>();
 
     /** A member with its etcd server and a client channel to it. */
-    private record Served(Datastore store, EtcdServer server, ManagedChannel channel) {
+    private record Served(MemberStore store, RunningServer server, ManagedChannel channel) {
         long id() {
             return store.status().replication().memberId();
         }
@@ -87,13 +88,13 @@ class MembersCallsTest {
     @BeforeAll
     static void start() throws Exception {
         for (TestMember member : cluster.members()) {
-            EtcdServer server = EtcdServer.start(
-                    member.store(),
+            RunningServer server = RunningServer.start(
+                    MemberStore.of(member.store()),
                     EtcdServerConfig.builder().listen("127.0.0.1", 0).build());
             ManagedChannel channel = NettyChannelBuilder.forAddress("127.0.0.1", server.port())
                     .usePlaintext()
                     .build();
-            members.add(new Served(member.store(), server, channel));
+            members.add(new Served(MemberStore.of(member.store()), server, channel));
         }
     }
 
@@ -177,7 +178,7 @@ class MembersCallsTest {
                 .peerAdvertise(address)
                 .invitation(new DatastoreConfig.Invitation(added.getHeader().getClusterId(), id))
                 .build();
-        try (Datastore store = Datastore.open(newcomer)) {
+        try (MemberStore store = MemberStore.open(newcomer)) {
             await(() -> other.member(id)
                     .filter(member -> member.getName().equals("n4"))
                     .isPresent());

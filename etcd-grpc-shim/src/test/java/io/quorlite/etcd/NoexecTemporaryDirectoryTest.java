@@ -2,8 +2,9 @@ package io.quorlite.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.etcd.internal.host.RunningServer;
 import io.quorlite.internal.storage.directory.NativeLibraries;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
@@ -47,8 +48,8 @@ class NoexecTemporaryDirectoryTest {
                 NativeLibraries.unpackIn(Path.of(arguments[1]));
             }
             UnixDomainSocketAddress socket = UnixDomainSocketAddress.of(data.resolveSibling("sock"));
-            try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(data));
-                    EtcdServer server = EtcdServer.start(
+            try (MemberStore store = MemberStore.open(DatastoreConfig.inDirectory(data));
+                    RunningServer server = RunningServer.start(
                             store, EtcdServerConfig.builder().listen(socket).build())) {
                 System.out.println("serves " + server.addresses().size());
             }

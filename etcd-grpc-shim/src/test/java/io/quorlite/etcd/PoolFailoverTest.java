@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.etcd.internal.host.RunningServer;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
@@ -52,8 +54,8 @@ class PoolFailoverTest {
         try (TestCluster cluster = TestCluster.startThree()) {
             TestMember follower = cluster.follower();
             TestMember survivor = cluster.leader();
-            try (EtcdServer first = serve(follower);
-                    EtcdServer second = serve(survivor);
+            try (RunningServer first = serve(follower);
+                    RunningServer second = serve(survivor);
                     HikariDataSource pool = pool(first, second);
                     Connection embedded =
                             follower.store().databases().dataSource("app").getConnection()) {
@@ -86,13 +88,13 @@ class PoolFailoverTest {
         }
     }
 
-    private static EtcdServer serve(TestMember member) throws Exception {
-        return EtcdServer.start(
-                member.store(),
+    private static RunningServer serve(TestMember member) throws Exception {
+        return RunningServer.start(
+                MemberStore.of(member.store()),
                 EtcdServerConfig.builder().listen("127.0.0.1", 0).build());
     }
 
-    private static HikariDataSource pool(EtcdServer first, EtcdServer second) {
+    private static HikariDataSource pool(RunningServer first, RunningServer second) {
         HikariConfig config = new HikariConfig();
         config.setJdbcUrl("jdbc:quorlite://127.0.0.1:%d,127.0.0.1:%d/app?create=true&preferLeader=false"
                 .formatted(first.port(), second.port()));

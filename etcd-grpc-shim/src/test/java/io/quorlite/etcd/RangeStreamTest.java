@@ -7,9 +7,10 @@ import com.google.common.collect.ImmutableList;
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.etcd.internal.codec.RangePartEncoder;
+import io.quorlite.etcd.internal.host.RunningServer;
 import io.quorlite.etcd.proto.rpc.CompactionRequest;
 import io.quorlite.etcd.proto.rpc.KVGrpc;
 import io.quorlite.etcd.proto.rpc.PutRequest;
@@ -38,14 +39,14 @@ class RangeStreamTest {
     @TempDir
     static Path directory;
 
-    private static Datastore store;
-    private static EtcdServer server;
+    private static MemberStore store;
+    private static RunningServer server;
     private static ManagedChannel channel;
 
     @BeforeAll
     static void start() throws Exception {
-        store = Datastore.open(DatastoreConfig.inDirectory(directory));
-        server = EtcdServer.start(
+        store = MemberStore.open(DatastoreConfig.inDirectory(directory));
+        server = RunningServer.start(
                 store, EtcdServerConfig.builder().listen("127.0.0.1", 0).build());
         channel = NettyChannelBuilder.forAddress("127.0.0.1", server.port())
                 .usePlaintext()

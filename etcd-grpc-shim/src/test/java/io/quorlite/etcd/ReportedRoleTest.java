@@ -2,6 +2,8 @@ package io.quorlite.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.etcd.internal.host.RunningServer;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testkit.TestCluster;
@@ -16,17 +18,17 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 @RealTime
 class ReportedRoleTest {
-    private static EtcdServer serve(TestMember member) throws Exception {
-        return EtcdServer.start(
-                member.store(),
+    private static RunningServer serve(TestMember member) throws Exception {
+        return RunningServer.start(
+                MemberStore.of(member.store()),
                 EtcdServerConfig.builder().listen("127.0.0.1", 0).build());
     }
 
     @Test
     void connectionSkipsFollowerThatIsListedFirst() throws Exception {
         try (TestCluster cluster = TestCluster.startThree();
-                EtcdServer leader = serve(cluster.leader());
-                EtcdServer follower = serve(cluster.follower())) {
+                RunningServer leader = serve(cluster.leader());
+                RunningServer follower = serve(cluster.follower())) {
             String url = "jdbc:quorlite://127.0.0.1:%d,127.0.0.1:%d/app?create=true&connectTimeout=100"
                     .formatted(follower.port(), leader.port());
             try (Connection onFollower = DriverManager.getConnection(url + "&preferLeader=false");

@@ -9,8 +9,9 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.etcd.internal.host.RunningServer;
 import io.quorlite.etcd.proto.rpc.KVGrpc;
 import io.quorlite.etcd.proto.rpc.PutRequest;
 import io.quorlite.server.ClientLimits;
@@ -42,14 +43,14 @@ class RequestMetadataTest {
     @TempDir
     Path directory;
 
-    private Datastore store;
-    private EtcdServer server;
+    private MemberStore store;
+    private RunningServer server;
     private ManagedChannel channel;
 
     @BeforeEach
     void start() throws Exception {
-        store = Datastore.open(DatastoreConfig.inDirectory(directory));
-        server = EtcdServer.start(
+        store = MemberStore.open(DatastoreConfig.inDirectory(directory));
+        server = RunningServer.start(
                 store,
                 EtcdServerConfig.builder()
                         .listen("127.0.0.1", 0)

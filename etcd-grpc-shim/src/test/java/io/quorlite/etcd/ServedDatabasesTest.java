@@ -2,7 +2,8 @@ package io.quorlite.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.datastore.Datastore;
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.etcd.internal.host.RunningServer;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
@@ -50,10 +51,10 @@ class ServedDatabasesTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void reportedCommitOutcomesAreAccurateAcrossLeaderFailure(boolean killed) throws Exception {
-        Map<TestMember, EtcdServer> servers = new HashMap<>();
+        Map<TestMember, RunningServer> servers = new HashMap<>();
         try (TestCluster cluster = TestCluster.startThree()) {
             for (TestMember member : cluster.members()) {
-                servers.put(member, serve(member.store()));
+                servers.put(member, serve(MemberStore.of(member.store())));
             }
             List<String> hosts = servers.values().stream()
                     .map(server -> "127.0.0.1:" + server.port())
@@ -89,12 +90,12 @@ class ServedDatabasesTest {
                 check(hosts, first);
             }
         } finally {
-            servers.values().forEach(EtcdServer::close);
+            servers.values().forEach(RunningServer::close);
         }
     }
 
-    private static EtcdServer serve(Datastore store) throws Exception {
-        return EtcdServer.start(
+    private static RunningServer serve(MemberStore store) throws Exception {
+        return RunningServer.start(
                 store, EtcdServerConfig.builder().listen("127.0.0.1", 0).build());
     }
 

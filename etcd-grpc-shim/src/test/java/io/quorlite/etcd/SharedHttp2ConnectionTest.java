@@ -21,8 +21,9 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2HeadersFrame;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2MultiplexHandler;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2StreamChannelBootstrap;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2StreamFrame;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.etcd.internal.host.RunningServer;
 import io.quorlite.etcd.proto.rpc.PutRequest;
 import io.quorlite.internal.support.EventLoops;
 import io.quorlite.server.ClientLimits;
@@ -50,14 +51,14 @@ class SharedHttp2ConnectionTest {
     private static final String WATCH = "{\"create_request\":{\"key\":\"YQ==\"}}";
 
     private final EventLoopGroup loop = EventLoops.start(1, "proxy");
-    private Datastore store;
-    private EtcdServer server;
+    private MemberStore store;
+    private RunningServer server;
     private Channel connection;
 
     @BeforeEach
     void start(@TempDir Path directory) throws Exception {
-        store = Datastore.open(DatastoreConfig.inDirectory(directory));
-        server = EtcdServer.start(
+        store = MemberStore.open(DatastoreConfig.inDirectory(directory));
+        server = RunningServer.start(
                 store,
                 EtcdServerConfig.builder()
                         .listen("127.0.0.1", 0)

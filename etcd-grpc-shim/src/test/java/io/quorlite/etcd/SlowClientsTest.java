@@ -14,8 +14,9 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.etcd.internal.host.RunningServer;
 import io.quorlite.etcd.proto.rpc.KVGrpc;
 import io.quorlite.etcd.proto.rpc.PutRequest;
 import io.quorlite.etcd.proto.rpc.PutResponse;
@@ -73,14 +74,14 @@ class SlowClientsTest {
     Path directory;
 
     private final List<ManagedChannel> channels = new ArrayList<>();
-    private Datastore store;
-    private EtcdServer server;
+    private MemberStore store;
+    private RunningServer server;
     private KVGrpc.KVBlockingStub other;
 
     @BeforeEach
     void start() throws Exception {
-        store = Datastore.open(DatastoreConfig.inDirectory(directory));
-        server = EtcdServer.start(
+        store = MemberStore.open(DatastoreConfig.inDirectory(directory));
+        server = RunningServer.start(
                 store,
                 EtcdServerConfig.builder()
                         .listen("127.0.0.1", 0)

@@ -8,10 +8,11 @@ import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.LoopbackCluster;
 import io.quorlite.datastore.ReadLevel;
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.etcd.internal.host.RunningServer;
 import io.quorlite.etcd.proto.rpc.MaintenanceGrpc;
 import io.quorlite.etcd.proto.rpc.SnapshotRequest;
 import io.quorlite.etcd.proto.rpc.SnapshotResponse;
@@ -52,14 +53,14 @@ class SnapshotCallTest {
     @TempDir
     Path folder;
 
-    private Datastore store;
-    private EtcdServer server;
+    private MemberStore store;
+    private RunningServer server;
     private ManagedChannel channel;
 
     @BeforeEach
     void open() throws Exception {
-        store = Datastore.open(DatastoreConfig.inDirectory(folder.resolve("data")));
-        server = EtcdServer.start(
+        store = MemberStore.open(DatastoreConfig.inDirectory(folder.resolve("data")));
+        server = RunningServer.start(
                 store, EtcdServerConfig.builder().listen("127.0.0.1", 0).build());
         channel = NettyChannelBuilder.forAddress("127.0.0.1", server.port())
                 .usePlaintext()
@@ -175,7 +176,7 @@ class SnapshotCallTest {
             int survivor = cluster.leader();
             cluster.stop((survivor + 1) % LoopbackCluster.SIZE);
             cluster.stop((survivor + 2) % LoopbackCluster.SIZE);
-            try (EtcdServer alone = EtcdServer.start(
+            try (RunningServer alone = RunningServer.start(
                     cluster.member(survivor),
                     EtcdServerConfig.builder().listen("127.0.0.1", 0).build())) {
                 channel.shutdownNow();

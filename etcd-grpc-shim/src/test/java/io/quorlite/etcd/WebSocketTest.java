@@ -6,8 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.gson.JsonParser;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.etcd.internal.host.RunningServer;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.Op;
 import io.quorlite.server.ClientLimits;
@@ -48,15 +49,15 @@ class WebSocketTest {
     @TempDir
     static Path directory;
 
-    private static Datastore store;
-    private static EtcdServer server;
+    private static MemberStore store;
+    private static RunningServer server;
     private static final HttpClient http = HttpClient.newHttpClient();
 
     @BeforeAll
     static void start() throws Exception {
-        store = Datastore.open(DatastoreConfig.inDirectory(directory));
+        store = MemberStore.open(DatastoreConfig.inDirectory(directory));
         store.checkLinearizable().get(30, TimeUnit.SECONDS);
-        server = EtcdServer.start(
+        server = RunningServer.start(
                 store,
                 EtcdServerConfig.builder()
                         .listen("127.0.0.1", 0)

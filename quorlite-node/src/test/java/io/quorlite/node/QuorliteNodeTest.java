@@ -3,10 +3,10 @@ package io.quorlite.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.LoopbackCluster;
 import io.quorlite.datastore.MemberOutcome;
 import io.quorlite.datastore.ReadLevel;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.support.FileTrees;
 import io.quorlite.jdbc.session.internal.TlsContexts;
 import io.quorlite.mvcc.Bytes;
@@ -137,9 +137,11 @@ class QuorliteNodeTest {
         assertThatThrownBy(() -> third.awaitReady(Duration.ofMillis(200))).isInstanceOf(TimeoutException.class);
         assertThat(keys(ready(b))).isEqualTo(1);
 
-        assertThat(ready(a).store()
+        assertThat(MemberStore.of(ready(a).store())
                         .memberOrders()
-                        .remove(third.store().recentReplication().memberId())
+                        .remove(MemberStore.of(third.store())
+                                .recentReplication()
+                                .memberId())
                         .join())
                 .isEqualTo(MemberOutcome.DONE);
         assertThatThrownBy(() -> third.terminated().get(60, TimeUnit.SECONDS))
@@ -189,7 +191,7 @@ class QuorliteNodeTest {
             cluster.stop(0);
             assertThatThrownBy(() -> start(node("n0").init())).hasMessageContaining("remove all other members");
 
-            Datastore kept = cluster.start(0);
+            MemberStore kept = cluster.start(0);
             Polling.await(
                     "a read",
                     () -> kept.checkLinearizable()
@@ -293,7 +295,7 @@ class QuorliteNodeTest {
             current = ready(a);
 
             assertThat(keys(current)).as("%s", interruption).isOne();
-            assertThat(current.store().recentReplication().memberId() == admitted)
+            assertThat(MemberStore.of(current.store()).recentReplication().memberId() == admitted)
                     .isEqualTo(interruption == Interruption.STILL_PENDING);
             Polling.await("the token's deletion", () -> Files.notExists(usedToken));
         }

@@ -1,8 +1,8 @@
 package io.quorlite.benchmarks.micro;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.ReadLevel;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.Compare;
 import io.quorlite.mvcc.KeyRange;
@@ -32,7 +32,7 @@ import org.openjdk.jmh.annotations.TearDown;
 public class EmbeddedLatencyBenchmark {
     private final Path folder = Samples.folder();
     private final Bytes value = Samples.value(1024);
-    private final Datastore store = open(folder);
+    private final MemberStore store = open(folder);
     private final long[] revisions = new long[Samples.KEYS];
     private int next;
 
@@ -42,9 +42,9 @@ public class EmbeddedLatencyBenchmark {
         }
     }
 
-    private static Datastore open(Path folder) {
+    private static MemberStore open(Path folder) {
         try {
-            return Datastore.open(DatastoreConfig.inDirectory(folder));
+            return MemberStore.open(DatastoreConfig.inDirectory(folder));
         } catch (IOException e) {
             throw new IllegalStateException(e);
         }

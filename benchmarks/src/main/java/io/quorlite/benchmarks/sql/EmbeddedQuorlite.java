@@ -1,8 +1,8 @@
 package io.quorlite.benchmarks.sql;
 
 import io.quorlite.benchmarks.servers.Scratch;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.jdbc.QuorliteDataSource;
 import io.quorlite.jdbc.session.Transaction.ReadLevel;
 import io.quorlite.replication.PeerAddress;
@@ -18,7 +18,7 @@ final class EmbeddedQuorlite implements RunningDatabase {
     private static final long LEADER_SECONDS_MAX = 60;
 
     private final Path directory;
-    private final List<Datastore> members = new ArrayList<>();
+    private final List<MemberStore> members = new ArrayList<>();
 
     EmbeddedQuorlite(Path directory, int nodes) throws IOException {
         this.directory = directory;
@@ -28,7 +28,7 @@ final class EmbeddedQuorlite implements RunningDatabase {
         }
         try {
             for (int i = 0; i < nodes; i++) {
-                members.add(Datastore.open(config(i, ports)));
+                members.add(MemberStore.open(config(i, ports)));
             }
         } catch (IOException | RuntimeException e) {
             close();
@@ -75,7 +75,7 @@ final class EmbeddedQuorlite implements RunningDatabase {
 
     @Override
     public void close() {
-        members.forEach(Datastore::close);
+        members.forEach(MemberStore::close);
         members.clear();
         Scratch.remove(directory);
     }

@@ -4,12 +4,12 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
-import io.quorlite.datastore.Datastore;
-import io.quorlite.datastore.DatastoreCounts;
+import io.quorlite.datastore.internal.DatastoreCounts;
+import io.quorlite.datastore.internal.MemberStore;
 import java.util.function.Supplier;
 
 /** The metrics that an application alerts on. The node's own metrics port has all others. */
-record NodeMeters(Datastore store) implements MeterBinder {
+record NodeMeters(MemberStore store) implements MeterBinder {
     @Override
     public void bindTo(MeterRegistry registry) {
         DatastoreCounts counts = store.counts();

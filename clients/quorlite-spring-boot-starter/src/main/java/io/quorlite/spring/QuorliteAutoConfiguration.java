@@ -1,6 +1,7 @@
 package io.quorlite.spring;
 
 import io.micrometer.core.instrument.binder.MeterBinder;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.support.Loggers;
 import io.quorlite.jdbc.QuorliteDataSource;
 import io.quorlite.locks.Locks;
@@ -163,7 +164,7 @@ public final class QuorliteAutoConfiguration {
     static class Metrics {
         @Bean
         MeterBinder quorliteMeters(QuorliteNode node) {
-            return new NodeMeters(node.store());
+            return new NodeMeters(MemberStore.of(node.store()));
         }
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.support.FileTrees;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.Op;
@@ -73,14 +74,14 @@ class PortabilityTest {
             leader.put(Op.Put.of(Bytes.utf8("k"), Bytes.utf8("v"))).join();
             assertThat(leader.databases().drop("b").join()).isTrue();
             Polling.await("a compacted log", () -> {
-                leader.compactLog().join();
-                return !leader.counts().replication().isHeld();
+                MemberStore.of(leader).compactLog().join();
+                return !MemberStore.of(leader).counts().replication().isHeld();
             });
             awaitRows(lagging.start(), 2);
 
             leader.backup(backup);
             leader.databases().export("a", folder.resolve("export"));
-            try (FileChannel download = leader.openBackup()) {
+            try (FileChannel download = MemberStore.of(leader).openBackup()) {
                 assertThat(download.size()).isGreaterThan(4_000_000);
             }
             insertLargeRow(leader, "a");

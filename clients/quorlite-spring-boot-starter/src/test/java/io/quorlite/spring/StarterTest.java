@@ -124,7 +124,7 @@ class StarterTest {
         assertThat(availability.getLastChangeEvent(LivenessState.class)).isNull();
         waiting.get()
                 .memberOrders()
-                .remove(store.recentReplication().memberId())
+                .remove(store.status().replication().memberId())
                 .join();
         Polling.await("a broken application", () -> availability.getLastChangeEvent(LivenessState.class) != null);
     }

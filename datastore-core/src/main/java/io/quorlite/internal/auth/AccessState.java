@@ -1,6 +1,6 @@
 package io.quorlite.internal.auth;
 
-import io.quorlite.auth.AuthState;
+import io.quorlite.datastore.internal.auth.AuthState;
 import io.quorlite.internal.system.RecordKind;
 import io.quorlite.system.SystemRecord;
 import io.quorlite.system.SystemTxn;

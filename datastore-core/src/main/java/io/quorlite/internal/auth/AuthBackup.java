@@ -1,7 +1,7 @@
 package io.quorlite.internal.auth;
 
-import io.quorlite.auth.AuthChange;
-import io.quorlite.auth.AuthState;
+import io.quorlite.datastore.internal.auth.AuthChange;
+import io.quorlite.datastore.internal.auth.AuthState;
 import io.quorlite.system.SystemRecord;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.quorlite.internal.auth;
 
-import io.quorlite.auth.AuthException;
+import io.quorlite.datastore.internal.auth.AuthException;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.system.SystemRecord;
 import io.quorlite.system.SystemTxn;

@@ -1,7 +1,7 @@
 package io.quorlite.internal.auth;
 
-import io.quorlite.auth.Permission;
-import io.quorlite.auth.Permission.Access;
+import io.quorlite.datastore.internal.auth.Permission;
+import io.quorlite.datastore.internal.auth.Permission.Access;
 import io.quorlite.internal.auth.User.Grant;
 import io.quorlite.mvcc.Bytes;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,6 @@
 package io.quorlite.internal.auth;
 
-import io.quorlite.auth.Permission;
+import io.quorlite.datastore.internal.auth.Permission;
 import io.quorlite.mvcc.Bytes;
 import java.util.ArrayList;
 import java.util.Comparator;

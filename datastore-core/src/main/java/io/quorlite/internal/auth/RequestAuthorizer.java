@@ -1,7 +1,7 @@
 package io.quorlite.internal.auth;
 
-import io.quorlite.auth.AuthException;
-import io.quorlite.auth.Rights;
+import io.quorlite.datastore.internal.auth.AuthException;
+import io.quorlite.datastore.internal.auth.Rights;
 import io.quorlite.internal.lease.LeaseTable;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.Compare;

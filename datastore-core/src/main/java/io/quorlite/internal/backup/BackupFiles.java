@@ -1,9 +1,9 @@
 package io.quorlite.internal.backup;
 
-import io.quorlite.auth.AuthState;
 import io.quorlite.backup.Backup;
-import io.quorlite.backup.BackupFacts;
 import io.quorlite.backup.DamagedBackupException;
+import io.quorlite.datastore.internal.BackupFacts;
+import io.quorlite.datastore.internal.auth.AuthState;
 import io.quorlite.internal.backup.checksum.ChecksumTrailer;
 import io.quorlite.internal.etcdformat.bolt.BoltFile;
 import io.quorlite.internal.kvstore.file.AppendedDatabases;

@@ -1,8 +1,8 @@
 package io.quorlite.internal.backup;
 
 import io.quorlite.backup.Backup;
-import io.quorlite.backup.BackupFacts;
 import io.quorlite.backup.DamagedBackupException;
+import io.quorlite.datastore.internal.BackupFacts;
 import io.quorlite.internal.backup.checksum.ChecksumTrailer;
 import io.quorlite.internal.backup.checksum.EtcdHash;
 import io.quorlite.internal.etcdformat.EtcdReader;

@@ -1,6 +1,6 @@
 package io.quorlite.internal.command;
 
-import io.quorlite.auth.Caller;
+import io.quorlite.datastore.internal.auth.Caller;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.Txn;
 import io.quorlite.system.SystemTxn;

@@ -1,6 +1,6 @@
 package io.quorlite.internal.command;
 
-import io.quorlite.auth.Caller;
+import io.quorlite.datastore.internal.auth.Caller;
 import io.quorlite.jdbc.session.internal.ByteReader;
 import io.quorlite.jdbc.session.internal.ByteWriter;
 import io.quorlite.mvcc.Bytes;

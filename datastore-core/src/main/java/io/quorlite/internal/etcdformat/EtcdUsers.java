@@ -1,10 +1,10 @@
 package io.quorlite.internal.etcdformat;
 
-import io.quorlite.auth.AuthChange;
-import io.quorlite.auth.AuthException;
-import io.quorlite.auth.AuthState;
-import io.quorlite.auth.Permission;
 import io.quorlite.backup.DamagedBackupException;
+import io.quorlite.datastore.internal.auth.AuthChange;
+import io.quorlite.datastore.internal.auth.AuthException;
+import io.quorlite.datastore.internal.auth.AuthState;
+import io.quorlite.datastore.internal.auth.Permission;
 import io.quorlite.internal.etcdformat.bolt.BoltWriter;
 import io.quorlite.internal.system.SystemTable;
 import io.quorlite.mvcc.Bytes;

@@ -1,6 +1,6 @@
 package io.quorlite.internal.etcdformat;
 
-import io.quorlite.auth.AuthState;
+import io.quorlite.datastore.internal.auth.AuthState;
 import io.quorlite.internal.etcdformat.bolt.BoltWriter;
 import io.quorlite.internal.kvstore.file.StoreFileReader;
 import io.quorlite.internal.kvstore.table.StorePosition;

@@ -1,8 +1,9 @@
 package io.quorlite.internal.failure;
 
-import io.quorlite.auth.AuthException;
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.datastore.DatastoreException.Kind;
+import io.quorlite.datastore.internal.auth.AuthException;
+import io.quorlite.datastore.internal.replication.ReplicationException;
 import io.quorlite.internal.mvcc.MvccException;
 import io.quorlite.internal.mvcc.ResultMemory;
 import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
@@ -11,7 +12,6 @@ import io.quorlite.internal.storage.sqlite.StorageException;
 import io.quorlite.internal.support.Futures;
 import io.quorlite.internal.support.MalformedResponseException;
 import io.quorlite.mvcc.InvalidRequestException;
-import io.quorlite.replication.ReplicationException;
 import java.util.concurrent.CompletableFuture;
 
 /** Maps the exceptions of internal layers to the public {@link DatastoreException}. Pure. */

@@ -3,6 +3,8 @@ package io.quorlite.internal.health;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.datastore.DatastoreException.Kind;
+import io.quorlite.datastore.internal.MemberAlarms;
+import io.quorlite.datastore.internal.replication.Replication;
 import io.quorlite.internal.failure.NodeFailure;
 import io.quorlite.internal.kv.proposal.SystemCalls;
 import io.quorlite.internal.kv.state.StoreState;
@@ -15,8 +17,6 @@ import io.quorlite.internal.storage.directory.DataDirectory;
 import io.quorlite.internal.storage.disk.DiskSpace;
 import io.quorlite.internal.storage.disk.Volume;
 import io.quorlite.members.Alarm;
-import io.quorlite.members.Alarms;
-import io.quorlite.replication.Replication;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
@@ -38,7 +38,7 @@ public record HealthParts(
         SqlSpace sqlSpace,
         CorruptRows corruptRows,
         LocalAlarms localAlarms,
-        Alarms alarms) {
+        MemberAlarms alarms) {
 
     /** The bytes that an SQL statement is assumed to add, since its real growth is unknown until it has run. */
     private static final long SQL_GROWTH = 64 << 10;
@@ -68,11 +68,12 @@ public record HealthParts(
                 new FullDisks(replication, records, () -> disk.status().isFull());
         CorruptRows corruptRows = new CorruptRows(config.name());
         LocalAlarms localAlarms = new LocalAlarms(state, quota, index, disk, fullDisks, corruptRows, failure);
-        Alarms alarms = new Alarms(replication, records, localAlarms::types, index::tightHeapBytes, disarmed -> {
-            if (disarmed == Alarm.Type.NOSPACE) {
-                quota.disarm();
-            }
-        });
+        MemberAlarms alarms =
+                new MemberAlarms(replication, records, localAlarms::types, index::tightHeapBytes, disarmed -> {
+                    if (disarmed == Alarm.Type.NOSPACE) {
+                        quota.disarm();
+                    }
+                });
         records.listen(alarms::changed);
         Runnable limitIndex = () -> index.limitTo(alarms.smallestTightHeap());
         records.listen(limitIndex);

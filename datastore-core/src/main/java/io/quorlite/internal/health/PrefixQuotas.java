@@ -1,9 +1,9 @@
 package io.quorlite.internal.health;
 
-import io.quorlite.auth.AuthException;
-import io.quorlite.auth.Caller;
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.datastore.DatastoreException.Kind;
+import io.quorlite.datastore.internal.auth.AuthException;
+import io.quorlite.datastore.internal.auth.Caller;
 import io.quorlite.internal.auth.RequestAuthorizer;
 import io.quorlite.internal.command.Command;
 import io.quorlite.internal.failure.ExceptionMapper;

@@ -1,15 +1,15 @@
 package io.quorlite.internal.membership;
 
+import io.quorlite.datastore.internal.Role;
+import io.quorlite.datastore.internal.replication.MemberChange;
+import io.quorlite.datastore.internal.replication.Replication;
 import io.quorlite.internal.membership.roles.MemberAttributes;
 import io.quorlite.internal.support.Loggers;
-import io.quorlite.members.ClusterRecords;
 import io.quorlite.members.ExpectedMember;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.replication.Member;
-import io.quorlite.replication.MemberChange;
 import io.quorlite.replication.PeerAddress;
-import io.quorlite.replication.Replication;
-import io.quorlite.roles.Role;
+import io.quorlite.system.ClusterRecords;
 import io.quorlite.system.SystemRecord;
 import io.quorlite.system.SystemTxn;
 import io.quorlite.system.SystemTxn.Change;

@@ -1,6 +1,6 @@
 package io.quorlite.internal.membership;
 
-import io.quorlite.members.ClusterVersion;
+import io.quorlite.datastore.internal.VersionView;
 import io.quorlite.members.Release;
 import java.util.concurrent.CompletableFuture;
 
@@ -31,14 +31,12 @@ public enum Feature {
     /**
      * Returns whether all members support this feature, as far as this member has applied the log. Only reads a field.
      */
-    public boolean isEnabled(ClusterVersion cluster) {
+    public boolean isEnabled(VersionView cluster) {
         return cluster.isAtLeast(major, minor);
     }
 
-    /**
-     * Completes with whether all members support this feature. Catches up first; see {@link ClusterVersion#reaches}.
-     */
-    public CompletableFuture<Boolean> check(ClusterVersion cluster) {
+    /** Completes with whether all members support this feature. Catches up first; see {@link VersionView#reaches}. */
+    public CompletableFuture<Boolean> check(VersionView cluster) {
         return cluster.reaches(major, minor);
     }
 }

@@ -1,11 +1,11 @@
 package io.quorlite.internal.membership;
 
+import io.quorlite.datastore.internal.MemberBelongings;
+import io.quorlite.datastore.internal.replication.Replication;
 import io.quorlite.internal.membership.roles.MemberAttributes;
 import io.quorlite.internal.support.Loggers;
-import io.quorlite.members.ClusterRecords;
-import io.quorlite.members.MemberBelongings;
 import io.quorlite.replication.Member;
-import io.quorlite.replication.Replication;
+import io.quorlite.system.ClusterRecords;
 import io.quorlite.system.SystemTxn;
 import io.quorlite.system.SystemTxn.Change;
 import java.util.ArrayList;

@@ -1,10 +1,10 @@
 package io.quorlite.internal.membership;
 
-import io.quorlite.members.ClusterRecords;
-import io.quorlite.members.MemberBelongings;
+import io.quorlite.datastore.internal.MemberBelongings;
+import io.quorlite.datastore.internal.replication.Replication;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.replication.Member;
-import io.quorlite.replication.Replication;
+import io.quorlite.system.ClusterRecords;
 import io.quorlite.system.SystemTxn;
 import java.util.List;
 import java.util.Set;

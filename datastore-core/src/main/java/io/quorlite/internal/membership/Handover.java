@@ -1,11 +1,11 @@
 package io.quorlite.internal.membership;
 
+import io.quorlite.datastore.internal.Role;
+import io.quorlite.datastore.internal.replication.Replication;
 import io.quorlite.internal.membership.roles.MemberAttributes;
 import io.quorlite.internal.support.Loggers;
-import io.quorlite.members.ClusterRecords;
 import io.quorlite.replication.Member;
-import io.quorlite.replication.Replication;
-import io.quorlite.roles.Role;
+import io.quorlite.system.ClusterRecords;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

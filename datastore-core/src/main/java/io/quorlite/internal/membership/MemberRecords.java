@@ -1,9 +1,9 @@
 package io.quorlite.internal.membership;
 
+import io.quorlite.datastore.internal.Role;
 import io.quorlite.internal.membership.roles.Candidacy.Rank;
 import io.quorlite.internal.membership.roles.MemberAttributes;
-import io.quorlite.members.ClusterRecords;
-import io.quorlite.roles.Role;
+import io.quorlite.system.ClusterRecords;
 import io.quorlite.system.SystemRecord;
 import io.quorlite.system.SystemTxn;
 import java.nio.charset.StandardCharsets;

@@ -1,14 +1,14 @@
 package io.quorlite.internal.membership;
 
+import io.quorlite.datastore.internal.Role;
+import io.quorlite.datastore.internal.RoleMember;
+import io.quorlite.datastore.internal.replication.MemberChange;
+import io.quorlite.datastore.internal.replication.Replication;
 import io.quorlite.internal.membership.roles.RoleChange;
 import io.quorlite.internal.membership.roles.RolePlanner;
 import io.quorlite.internal.support.Loggers;
-import io.quorlite.members.ClusterRecords;
-import io.quorlite.replication.MemberChange;
-import io.quorlite.replication.Replication;
-import io.quorlite.roles.Role;
-import io.quorlite.roles.RoleMember;
 import io.quorlite.roles.RoleTargets;
+import io.quorlite.system.ClusterRecords;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;

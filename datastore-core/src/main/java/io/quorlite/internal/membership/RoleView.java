@@ -1,12 +1,12 @@
 package io.quorlite.internal.membership;
 
+import io.quorlite.datastore.internal.Role;
+import io.quorlite.datastore.internal.RoleMember;
+import io.quorlite.datastore.internal.replication.Replication;
 import io.quorlite.internal.membership.roles.MemberAttributes;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.MemberProgress;
-import io.quorlite.replication.Replication;
 import io.quorlite.replication.ReplicationStatus;
-import io.quorlite.roles.Role;
-import io.quorlite.roles.RoleMember;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -1,8 +1,8 @@
 package io.quorlite.internal.membership;
 
-import io.quorlite.members.ClusterRecords;
-import io.quorlite.members.ClusterVersion;
+import io.quorlite.datastore.internal.VersionView;
 import io.quorlite.members.Release;
+import io.quorlite.system.ClusterRecords;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -13,16 +13,16 @@ public final class StoredVersion {
     private final ClusterRecords records;
     private final Release assumed;
     private final CompletableFuture<Void> formed = new CompletableFuture<>();
-    private final ClusterVersion view;
+    private final VersionView view;
 
     /** @param assumed the version to assume while none is stored */
     public StoredVersion(ClusterRecords records, Release assumed) {
         this.records = records;
         this.assumed = assumed;
-        this.view = new ClusterVersion(records, assumed, formed);
+        this.view = new VersionView(records, assumed, formed);
     }
 
-    public ClusterVersion view() {
+    public VersionView view() {
         return view;
     }
 
@@ -38,7 +38,7 @@ public final class StoredVersion {
 
     /**
      * Returns the stored cluster version, or the version passed to the constructor if none is stored.
-     * {@link ClusterVersion#current} reflects a change slightly later than this method.
+     * {@link VersionView#current} reflects a change slightly later than this method.
      */
     Release get() {
         return VersionRecords.read(records).orElse(assumed);
@@ -53,8 +53,8 @@ public final class StoredVersion {
     }
 
     /**
-     * Signals that the cluster has its initial version. Calls of {@link ClusterVersion#reaches} that are waiting for
-     * that version then continue.
+     * Signals that the cluster has its initial version. Calls of {@link VersionView#reaches} that are waiting for that
+     * version then continue.
      */
     void markFormed() {
         formed.complete(null);

@@ -1,13 +1,13 @@
 package io.quorlite.internal.membership;
 
-import io.quorlite.members.ClusterRecords;
-import io.quorlite.members.ClusterVersion;
-import io.quorlite.members.MemberBelongings;
+import io.quorlite.datastore.internal.MemberBelongings;
+import io.quorlite.datastore.internal.VersionView;
+import io.quorlite.datastore.internal.replication.Replication;
+import io.quorlite.datastore.internal.replication.ReplicationException;
 import io.quorlite.members.Release;
 import io.quorlite.replication.Member;
-import io.quorlite.replication.Replication;
-import io.quorlite.replication.ReplicationException;
 import io.quorlite.replication.ReplicationStatus;
+import io.quorlite.system.ClusterRecords;
 import io.quorlite.system.SystemTxn;
 import io.quorlite.system.SystemTxn.Change;
 import java.time.Duration;
@@ -205,7 +205,7 @@ public final class VersionKeeper implements MemberBelongings {
     }
 
     /** Returns the cluster version that this object maintains. */
-    public ClusterVersion view() {
+    public VersionView view() {
         return version.view();
     }
 

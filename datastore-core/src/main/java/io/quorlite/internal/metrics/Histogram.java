@@ -1,6 +1,6 @@
 package io.quorlite.internal.metrics;
 
-import io.quorlite.counts.Durations;
+import io.quorlite.datastore.internal.Durations;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;

@@ -1,6 +1,7 @@
 package io.quorlite.internal.node;
 
 import io.quorlite.datastore.DatastoreException;
+import io.quorlite.datastore.internal.MemberAlarms;
 import io.quorlite.internal.backup.online.PreRestoreData;
 import io.quorlite.internal.integrity.repair.Rebuild;
 import io.quorlite.internal.kv.lease.LeaseKeeper;
@@ -14,7 +15,6 @@ import io.quorlite.internal.membership.RoleKeeper;
 import io.quorlite.internal.sql.replication.SqlLogDispatcher;
 import io.quorlite.internal.support.Loggers;
 import io.quorlite.internal.watch.WatchHub;
-import io.quorlite.members.Alarms;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import org.slf4j.Logger;
@@ -42,7 +42,7 @@ record DatabaseReplacement(
         LeaseKeeper leases,
         RoleKeeper roles,
         SystemCalls records,
-        Alarms alarms,
+        MemberAlarms alarms,
         CompactionSweep sweep,
         PreRestoreData preRestoreData,
         SqlLogDispatcher sql,

@@ -1,10 +1,12 @@
 package io.quorlite.internal.node;
 
-import io.quorlite.auth.Caller;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.datastore.DatastoreStatus;
 import io.quorlite.datastore.SystemRecords;
+import io.quorlite.datastore.internal.VersionView;
+import io.quorlite.datastore.internal.auth.Caller;
+import io.quorlite.datastore.internal.replication.Replication;
 import io.quorlite.internal.backup.changes.ChangeFeed;
 import io.quorlite.internal.backup.online.BackupParts;
 import io.quorlite.internal.concurrent.NodeThreads;
@@ -44,12 +46,10 @@ import io.quorlite.internal.support.LogQueue;
 import io.quorlite.internal.support.Loggers;
 import io.quorlite.internal.watch.WatchHub;
 import io.quorlite.internal.watch.WatchLimits;
-import io.quorlite.members.ClusterVersion;
 import io.quorlite.members.Release;
 import io.quorlite.members.VersionSkewException;
 import io.quorlite.replication.DiskFullException;
 import io.quorlite.replication.RemovedFromClusterException;
-import io.quorlite.replication.Replication;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -77,7 +77,7 @@ public final class MemberNode implements AutoCloseable {
     private final StoreState state;
     private final LogParts logParts;
     private final SystemCalls records;
-    private final ClusterVersion version;
+    private final VersionView version;
     private final VersionKeeper versionKeeper;
     private final AuthTokens tokens;
 
@@ -373,7 +373,7 @@ public final class MemberNode implements AutoCloseable {
         return records;
     }
 
-    public ClusterVersion version() {
+    public VersionView version() {
         return version;
     }
 

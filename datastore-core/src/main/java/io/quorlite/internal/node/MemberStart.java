@@ -2,7 +2,7 @@ package io.quorlite.internal.node;
 
 import com.google.re2j.Pattern;
 import io.quorlite.datastore.DatastoreConfig;
-import io.quorlite.datastore.LogPosition;
+import io.quorlite.datastore.internal.LogPosition;
 import io.quorlite.internal.salvage.Salvage;
 import io.quorlite.internal.storage.directory.RaftRepair;
 import io.quorlite.internal.storage.disk.FullDisk;

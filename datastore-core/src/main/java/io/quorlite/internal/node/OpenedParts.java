@@ -1,8 +1,8 @@
 package io.quorlite.internal.node;
 
+import io.quorlite.datastore.internal.replication.Replication;
 import io.quorlite.internal.storage.directory.DataDirectory;
 import io.quorlite.internal.support.Loggers;
-import io.quorlite.replication.Replication;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -1,6 +1,7 @@
 package io.quorlite.internal.node;
 
 import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.datastore.internal.replication.Replication;
 import io.quorlite.internal.kv.proposal.Proposer;
 import io.quorlite.internal.memory.HeapLimits;
 import io.quorlite.internal.raft.RaftReplication;
@@ -12,7 +13,6 @@ import io.quorlite.internal.storage.directory.MemberIdentity;
 import io.quorlite.internal.storage.disk.Volume;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.PeerAddress;
-import io.quorlite.replication.Replication;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.Arrays;

@@ -1,5 +1,6 @@
 package io.quorlite.internal.node;
 
+import io.quorlite.datastore.internal.replication.DatabaseCopy;
 import io.quorlite.internal.integrity.HashVerdict;
 import io.quorlite.internal.integrity.repair.Integrity;
 import io.quorlite.internal.kv.read.AppliedIndex;
@@ -12,7 +13,6 @@ import io.quorlite.internal.raft.snapshot.LiveSnapshots;
 import io.quorlite.internal.storage.bundle.CorruptBundleException;
 import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
 import io.quorlite.internal.storage.sqlite.InsufficientSpaceException;
-import io.quorlite.replication.DatabaseCopy;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

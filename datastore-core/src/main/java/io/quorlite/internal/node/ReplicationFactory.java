@@ -1,9 +1,9 @@
 package io.quorlite.internal.node;
 
 import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.datastore.internal.replication.Replication;
 import io.quorlite.internal.storage.directory.DataDirectory;
 import io.quorlite.internal.storage.directory.MemberIdentity;
-import io.quorlite.replication.Replication;
 import java.io.IOException;
 
 /** Creates a member's replicated log. Tests substitute their own implementation. */

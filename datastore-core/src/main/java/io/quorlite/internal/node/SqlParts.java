@@ -2,6 +2,7 @@ package io.quorlite.internal.node;
 
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.SqlOptions;
+import io.quorlite.datastore.internal.VersionView;
 import io.quorlite.internal.concurrent.NodeThreads;
 import io.quorlite.internal.concurrent.SerialChanges;
 import io.quorlite.internal.failure.NodeFailure;
@@ -28,7 +29,6 @@ import io.quorlite.internal.sql.storage.SqlDatabase;
 import io.quorlite.internal.sql.storage.SqlDatabases;
 import io.quorlite.internal.sql.storage.SqlScrub;
 import io.quorlite.internal.storage.directory.DataDirectory;
-import io.quorlite.members.ClusterVersion;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -68,7 +68,7 @@ public record SqlParts(
             StoreState state,
             LogParts log,
             SystemCalls records,
-            ClusterVersion version,
+            VersionView version,
             HealthParts health,
             NodeThreads threads,
             MemberEnvironment environment,

@@ -1,11 +1,11 @@
 package io.quorlite.internal.node;
 
+import io.quorlite.datastore.internal.VersionView;
+import io.quorlite.datastore.internal.replication.Replication;
 import io.quorlite.internal.health.SqlSpace;
 import io.quorlite.internal.membership.Feature;
 import io.quorlite.internal.sql.routing.DatabaseCatalog;
 import io.quorlite.internal.sql.storage.FreePageRelease;
-import io.quorlite.members.ClusterVersion;
-import io.quorlite.replication.Replication;
 
 /**
  * The periodic task that reports a member's space for SQL databases. If that space is low, the task reclaims what holds
@@ -16,7 +16,7 @@ record SqlSpaceKeeper(
         FreePageRelease freePages,
         DatabaseCatalog catalog,
         Replication replication,
-        ClusterVersion version) {
+        VersionView version) {
     static final long TICK_MILLIS = 500;
 
     void tick() {

@@ -1,7 +1,10 @@
 package io.quorlite.internal.node;
 
 import io.quorlite.datastore.DatastoreException;
-import io.quorlite.disk.DiskStatus;
+import io.quorlite.datastore.internal.DiskStatus;
+import io.quorlite.datastore.internal.replication.CommittedEntry;
+import io.quorlite.datastore.internal.replication.DatabaseCopy;
+import io.quorlite.datastore.internal.replication.Replica;
 import io.quorlite.internal.health.HealthParts;
 import io.quorlite.internal.health.PrefixQuotas;
 import io.quorlite.internal.integrity.repair.HashRequest;
@@ -37,10 +40,7 @@ import io.quorlite.internal.storage.disk.DiskSpace;
 import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
 import io.quorlite.internal.support.Loggers;
 import io.quorlite.internal.watch.WatchHub;
-import io.quorlite.replication.CommittedEntry;
-import io.quorlite.replication.DatabaseCopy;
 import io.quorlite.replication.Member;
-import io.quorlite.replication.Replica;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Iterator;

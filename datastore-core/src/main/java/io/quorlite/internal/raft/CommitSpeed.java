@@ -1,7 +1,7 @@
 package io.quorlite.internal.raft;
 
-import io.quorlite.counts.Durations;
-import io.quorlite.counts.PeerCounts;
+import io.quorlite.datastore.internal.Durations;
+import io.quorlite.datastore.internal.PeerCounts;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 

@@ -1,8 +1,8 @@
 package io.quorlite.internal.raft;
 
+import io.quorlite.datastore.internal.replication.CommittedEntry;
 import io.quorlite.internal.raft.membership.MemberRegistry;
 import io.quorlite.internal.raft.state.ObservedLogStorage;
-import io.quorlite.replication.CommittedEntry;
 import io.quorlite.sofajraft.entity.EnumOutter.EntryType;
 import io.quorlite.sofajraft.entity.LogEntry;
 import java.nio.ByteBuffer;

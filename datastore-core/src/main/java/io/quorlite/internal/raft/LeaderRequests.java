@@ -1,13 +1,13 @@
 package io.quorlite.internal.raft;
 
+import io.quorlite.datastore.internal.replication.Replica;
+import io.quorlite.datastore.internal.replication.ReplicationException;
+import io.quorlite.datastore.internal.replication.ReplicationException.Kind;
 import io.quorlite.internal.raft.state.Leadership;
 import io.quorlite.internal.raft.state.PeerResponse;
 import io.quorlite.internal.raft.transport.PeerKinds;
 import io.quorlite.internal.raft.transport.PeerReply;
 import io.quorlite.internal.raft.transport.PeerTransport;
-import io.quorlite.replication.Replica;
-import io.quorlite.replication.ReplicationException;
-import io.quorlite.replication.ReplicationException.Kind;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;

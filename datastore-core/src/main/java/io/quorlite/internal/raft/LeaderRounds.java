@@ -1,10 +1,10 @@
 package io.quorlite.internal.raft;
 
+import io.quorlite.datastore.internal.replication.ReplicationException;
+import io.quorlite.datastore.internal.replication.ReplicationException.Kind;
 import io.quorlite.internal.raft.jraft.EngineNode;
 import io.quorlite.internal.raft.state.AppliedClosure;
 import io.quorlite.internal.raft.state.Leadership;
-import io.quorlite.replication.ReplicationException;
-import io.quorlite.replication.ReplicationException.Kind;
 import io.quorlite.sofajraft.Status;
 import io.quorlite.sofajraft.entity.Task;
 import io.quorlite.sofajraft.error.RaftError;

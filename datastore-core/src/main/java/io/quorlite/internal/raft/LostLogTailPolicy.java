@@ -1,9 +1,9 @@
 package io.quorlite.internal.raft;
 
+import io.quorlite.datastore.internal.replication.Replica;
 import io.quorlite.internal.raft.jraft.VotingPolicy;
 import io.quorlite.internal.raft.state.ObservedLogStorage;
 import io.quorlite.internal.support.Loggers;
-import io.quorlite.replication.Replica;
 import org.slf4j.Logger;
 
 /**

@@ -1,7 +1,13 @@
 package io.quorlite.internal.raft;
 
-import io.quorlite.counts.Durations;
-import io.quorlite.counts.PeerCounts;
+import io.quorlite.datastore.internal.Durations;
+import io.quorlite.datastore.internal.PeerCounts;
+import io.quorlite.datastore.internal.replication.Impairment;
+import io.quorlite.datastore.internal.replication.Replica;
+import io.quorlite.datastore.internal.replication.Replication;
+import io.quorlite.datastore.internal.replication.ReplicationCounts;
+import io.quorlite.datastore.internal.replication.ReplicationException;
+import io.quorlite.datastore.internal.replication.ReplicationException.Kind;
 import io.quorlite.internal.membership.roles.Candidacy;
 import io.quorlite.internal.raft.history.HistoryFile;
 import io.quorlite.internal.raft.jraft.CommitNotifier;
@@ -48,15 +54,9 @@ import io.quorlite.internal.raft.transport.PeerTransport;
 import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.internal.support.Futures;
 import io.quorlite.internal.support.Loggers;
-import io.quorlite.replication.Impairment;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.MemberProgress;
 import io.quorlite.replication.RemovedFromClusterException;
-import io.quorlite.replication.Replica;
-import io.quorlite.replication.Replication;
-import io.quorlite.replication.ReplicationCounts;
-import io.quorlite.replication.ReplicationException;
-import io.quorlite.replication.ReplicationException.Kind;
 import io.quorlite.replication.ReplicationStatus;
 import io.quorlite.sofajraft.Node;
 import io.quorlite.sofajraft.conf.Configuration;
@@ -454,7 +454,10 @@ final class RaftMember {
         return leaderRequests;
     }
 
-    /** Downloads and installs the leader's snapshot; see {@link io.quorlite.replication.Replication#fetchDatabase}. */
+    /**
+     * Downloads and installs the leader's snapshot; see
+     * {@link io.quorlite.datastore.internal.replication.Replication#fetchDatabase}.
+     */
     CompletableFuture<Void> fetchDatabase(long leastIndex, Replication.Installation installation) {
         Leadership.View view = leadership.view();
         if (receiver == null || view.leading() || view.leaderId() == 0) {

@@ -1,5 +1,7 @@
 package io.quorlite.internal.raft;
 
+import io.quorlite.datastore.internal.replication.ReplicationException;
+import io.quorlite.datastore.internal.replication.ReplicationException.Kind;
 import io.quorlite.internal.raft.jraft.PairQuorums;
 import io.quorlite.internal.raft.membership.AppliedHistory;
 import io.quorlite.internal.raft.state.Leadership;
@@ -7,8 +9,6 @@ import io.quorlite.internal.raft.state.PeerResponse;
 import io.quorlite.internal.raft.transport.PeerKinds;
 import io.quorlite.internal.raft.transport.PeerReply;
 import io.quorlite.internal.raft.transport.PeerTransport;
-import io.quorlite.replication.ReplicationException;
-import io.quorlite.replication.ReplicationException.Kind;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.OptionalLong;

@@ -1,5 +1,7 @@
 package io.quorlite.internal.raft;
 
+import io.quorlite.datastore.internal.replication.CommittedEntry;
+import io.quorlite.datastore.internal.replication.Replica;
 import io.quorlite.internal.metrics.OperationCounter;
 import io.quorlite.internal.raft.history.RunEntry;
 import io.quorlite.internal.raft.jraft.CommitNotifier;
@@ -16,9 +18,7 @@ import io.quorlite.internal.raft.state.FatalFailures;
 import io.quorlite.internal.raft.state.Leadership;
 import io.quorlite.internal.raft.state.ObservedLogStorage;
 import io.quorlite.internal.raft.state.ObservedLogStorage.LoggedConfiguration;
-import io.quorlite.replication.CommittedEntry;
 import io.quorlite.replication.CorruptLogException;
-import io.quorlite.replication.Replica;
 import io.quorlite.sofajraft.Closure;
 import io.quorlite.sofajraft.Iterator;
 import io.quorlite.sofajraft.StateMachine;

@@ -1,7 +1,7 @@
 package io.quorlite.internal.salvage;
 
-import io.quorlite.auth.Caller;
-import io.quorlite.datastore.LogPosition;
+import io.quorlite.datastore.internal.LogPosition;
+import io.quorlite.datastore.internal.auth.Caller;
 import io.quorlite.internal.command.Command;
 import io.quorlite.internal.command.RestoreStep;
 import io.quorlite.internal.kv.state.StoreState;

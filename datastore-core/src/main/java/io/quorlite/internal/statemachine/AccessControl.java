@@ -1,9 +1,9 @@
 package io.quorlite.internal.statemachine;
 
-import io.quorlite.auth.AuthException;
-import io.quorlite.auth.AuthState;
-import io.quorlite.auth.Caller;
-import io.quorlite.auth.Rights;
+import io.quorlite.datastore.internal.auth.AuthException;
+import io.quorlite.datastore.internal.auth.AuthState;
+import io.quorlite.datastore.internal.auth.Caller;
+import io.quorlite.datastore.internal.auth.Rights;
 import io.quorlite.internal.auth.RequestAuthorizer;
 import io.quorlite.internal.command.Command;
 import io.quorlite.internal.lease.LeaseTable;

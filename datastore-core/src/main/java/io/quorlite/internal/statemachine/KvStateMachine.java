@@ -1,7 +1,7 @@
 package io.quorlite.internal.statemachine;
 
-import io.quorlite.auth.AuthException;
-import io.quorlite.auth.AuthState;
+import io.quorlite.datastore.internal.auth.AuthException;
+import io.quorlite.datastore.internal.auth.AuthState;
 import io.quorlite.internal.command.Command;
 import io.quorlite.internal.command.RestoreStep;
 import io.quorlite.internal.command.SqlEntry;

@@ -1,7 +1,7 @@
 package io.quorlite.internal.statemachine;
 
-import io.quorlite.auth.AuthException;
-import io.quorlite.auth.Caller;
+import io.quorlite.datastore.internal.auth.AuthException;
+import io.quorlite.datastore.internal.auth.Caller;
 import io.quorlite.internal.command.SqlEntry;
 import io.quorlite.internal.lease.Lease;
 import io.quorlite.internal.mvcc.MvccException;

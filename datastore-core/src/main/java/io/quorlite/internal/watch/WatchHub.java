@@ -1,9 +1,9 @@
 package io.quorlite.internal.watch;
 
+import io.quorlite.datastore.internal.WatchStats;
 import io.quorlite.internal.support.Loggers;
 import io.quorlite.mvcc.KeyEvent;
 import io.quorlite.watch.WatchSink;
-import io.quorlite.watch.WatchStats;
 import io.quorlite.watch.WatchStream;
 import java.util.List;
 import java.util.concurrent.Executor;

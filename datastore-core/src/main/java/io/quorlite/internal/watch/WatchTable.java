@@ -1,12 +1,12 @@
 package io.quorlite.internal.watch;
 
+import io.quorlite.datastore.internal.WatchStats;
 import io.quorlite.mvcc.KeyEvent;
 import io.quorlite.watch.WatchEvent;
 import io.quorlite.watch.WatchMessage;
 import io.quorlite.watch.WatchMessage.Reason;
 import io.quorlite.watch.WatchRequest;
 import io.quorlite.watch.WatchSink;
-import io.quorlite.watch.WatchStats;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;

@@ -1,7 +1,7 @@
 package io.quorlite.locks.internal;
 
 import io.quorlite.datastore.DatastoreException;
-import io.quorlite.datastore.StoreClient;
+import io.quorlite.datastore.internal.StoreClient;
 import io.quorlite.mvcc.KeyRange;
 import io.quorlite.watch.WatchRequest;
 import java.util.List;

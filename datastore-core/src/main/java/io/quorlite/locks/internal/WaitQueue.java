@@ -3,7 +3,7 @@ package io.quorlite.locks.internal;
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.datastore.LeaseStatus;
 import io.quorlite.datastore.ReadLevel;
-import io.quorlite.datastore.StoreClient;
+import io.quorlite.datastore.internal.StoreClient;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.Compare;
 import io.quorlite.mvcc.KeyRange;

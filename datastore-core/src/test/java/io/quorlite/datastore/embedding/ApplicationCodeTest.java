@@ -8,6 +8,7 @@ import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.datastore.HistoryRetention;
 import io.quorlite.datastore.LoopbackCluster;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.locks.Locks;
 import io.quorlite.mvcc.Bytes;
@@ -64,7 +65,7 @@ class ApplicationCodeTest {
                     () -> store.grantLease(0, 60),
                     () -> store.system().commit(SystemTxn.put("app/x", Bytes.EMPTY)),
                     () -> store.databases().create("app"),
-                    () -> store.hash(0));
+                    () -> MemberStore.of(store).hash(0));
             CountDownLatch reached = new CountDownLatch(50);
             for (int i = 0; i < 50; i++) {
                 var unused = calls.get(i % calls.size()).get().whenComplete((result, failure) -> {

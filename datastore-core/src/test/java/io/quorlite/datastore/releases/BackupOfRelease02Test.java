@@ -4,11 +4,11 @@ import static io.quorlite.datastore.LoopbackCluster.get;
 import static io.quorlite.datastore.TestSqlClient.values;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.auth.Caller;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.LoopbackCluster;
 import io.quorlite.datastore.ReadLevel;
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.datastore.internal.auth.Caller;
 import io.quorlite.internal.backup.BackupFiles;
 import io.quorlite.internal.backup.Passphrase;
 import io.quorlite.internal.migration.backup.EncryptedBackup;
@@ -40,16 +40,16 @@ class BackupOfRelease02Test {
     void restoresIntoNewCluster() throws Exception {
         DatastoreConfig config = DatastoreConfig.inDirectory(temp.resolve("restored"));
 
-        Datastore.restore(temp.resolve("plain.db"), config);
+        MemberStore.restore(temp.resolve("plain.db"), config);
 
-        try (Datastore store = Datastore.open(config)) {
+        try (MemberStore store = MemberStore.open(config)) {
             assertRestored(store);
         }
     }
 
     @Test
     void restoresIntoRunningCluster() throws Exception {
-        try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(temp.resolve("running")))) {
+        try (MemberStore store = MemberStore.open(DatastoreConfig.inDirectory(temp.resolve("running")))) {
             LoopbackCluster.put(store, "replaced", "1");
 
             store.restoreCluster(temp.resolve("plain.db"), true, bytes -> {});
@@ -70,7 +70,7 @@ class BackupOfRelease02Test {
         assertThat(decrypted).hasSameBinaryContentAs(temp.resolve("plain.db"));
     }
 
-    private static void assertRestored(Datastore store) throws Exception {
+    private static void assertRestored(MemberStore store) throws Exception {
         assertThat(get(store.range(Op.Range.of(KeyRange.all()), ReadLevel.LINEARIZABLE))
                         .kvs())
                 .containsExactly(

@@ -5,7 +5,7 @@ import static io.quorlite.datastore.TestSqlClient.values;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorlite.datastore.Datastore;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.jdbc.DateConversion;
 import io.quorlite.jdbc.DateReport;
 import io.quorlite.testing.Full;
@@ -31,7 +31,7 @@ class ConversionOfRelease06Test {
 
     @Test
     void everyValueReadsAsWrittenAfterTheConversion(@TempDir Path directory) throws Exception {
-        try (Datastore store = DatesOfRelease06Test.open(directory)) {
+        try (MemberStore store = DatesOfRelease06Test.open(directory)) {
             assertThatThrownBy(() -> convert(store, "millis-tokyo")).hasMessageContaining("upgrade finalize");
             assertThat(undo).isEmptyDirectory();
             get(store.finalizeUpgrade());
@@ -50,7 +50,7 @@ class ConversionOfRelease06Test {
         }
     }
 
-    private DateReport convert(Datastore store, String database) throws Exception {
+    private DateReport convert(MemberStore store, String database) throws Exception {
         Map<String, String> options = DatesOfRelease06Test.options(store, database);
         String zone =
                 (String) values(store, database, "SELECT zone FROM writer").get(0);

@@ -4,8 +4,8 @@ import static io.quorlite.datastore.LoopbackCluster.get;
 import static io.quorlite.datastore.TestSqlClient.values;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.jdbc.QuorliteDataSource;
 import io.quorlite.testing.Full;
 import java.nio.file.Path;
@@ -50,7 +50,7 @@ class DatesOfRelease06Test {
     @ValueSource(booleans = {false, true})
     void valuesReadAsBeforeWithTheWritersOptions(boolean finalized, @TempDir Path directory) throws Exception {
         TimeZone original = TimeZone.getDefault();
-        try (Datastore store = open(directory)) {
+        try (MemberStore store = open(directory)) {
             get(store.checkLinearizable());
             if (finalized) {
                 get(store.finalizeUpgrade());
@@ -70,19 +70,19 @@ class DatesOfRelease06Test {
         }
     }
 
-    static Datastore open(Path directory) throws Exception {
+    static MemberStore open(Path directory) throws Exception {
         Fixtures.unzip("v6/dates.zip", directory);
-        return Datastore.open(DatastoreConfig.builder(directory)
+        return MemberStore.open(DatastoreConfig.builder(directory)
                 .name("n1")
                 .clusterToken("golden")
                 .build());
     }
 
-    private static Connection connect(Datastore store, String database) throws Exception {
+    private static Connection connect(MemberStore store, String database) throws Exception {
         return new QuorliteDataSource(store.databases().source(database), options(store, database)).getConnection();
     }
 
-    static Map<String, String> options(Datastore store, String database) throws Exception {
+    static Map<String, String> options(MemberStore store, String database) throws Exception {
         Map<String, String> options = new HashMap<>();
         for (String option : writer(store, database, "options").split("&", -1)) {
             String[] nameAndValue = option.split("=", 2);
@@ -91,7 +91,7 @@ class DatesOfRelease06Test {
         return options;
     }
 
-    private static String writer(Datastore store, String database, String column) throws Exception {
+    private static String writer(MemberStore store, String database, String column) throws Exception {
         return (String)
                 values(store, database, "SELECT " + column + " FROM writer").get(0);
     }

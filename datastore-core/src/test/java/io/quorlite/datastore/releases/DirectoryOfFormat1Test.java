@@ -4,12 +4,12 @@ import static io.quorlite.datastore.LoopbackCluster.get;
 import static io.quorlite.datastore.LoopbackCluster.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.DatastoreException.Kind;
 import io.quorlite.datastore.FailureKinds;
-import io.quorlite.datastore.HashResult;
 import io.quorlite.datastore.ReadLevel;
+import io.quorlite.datastore.internal.HashResult;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.members.Release;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
@@ -55,7 +55,7 @@ class DirectoryOfFormat1Test {
 
     @Test
     void keepsMemberIdentity() throws Exception {
-        try (Datastore store = open()) {
+        try (MemberStore store = open()) {
             assertThat(store.status().clusterId()).isEqualTo(CLUSTER_ID);
             assertThat(store.status().replication().memberId()).isEqualTo(MEMBER_ID);
             assertThat(store.members()).extracting(Member::id).containsExactly(MEMBER_ID);
@@ -65,7 +65,7 @@ class DirectoryOfFormat1Test {
 
     @Test
     void keepsAllAcknowledgedData() throws Exception {
-        try (Datastore store = open()) {
+        try (MemberStore store = open()) {
             assertThat(read(store, 0)).containsExactly(A, D, LEASED_1, LEASED_2);
             assertThat(read(store, 10)).containsExactly(A, D, LEASED_1);
             assertThat(read(store, 9)).containsExactly(A, version("c", "1", 9, 9, 1, 0), D, LEASED_1);
@@ -85,12 +85,12 @@ class DirectoryOfFormat1Test {
 
     @Test
     void acceptsWritesAndReopens() throws Exception {
-        try (Datastore store = open()) {
+        try (MemberStore store = open()) {
             assertThat(put(store, "a", "5")).isEqualTo(12);
             get(store.compactLog());
             get(store.revokeLease(7));
         }
-        try (Datastore again = open()) {
+        try (MemberStore again = open()) {
             assertThat(read(again, 0)).containsExactly(version("a", "5", 2, 12, 5, 0), D, LEASED_2);
             assertThat(read(again, 11)).containsExactly(A, D, LEASED_1, LEASED_2);
             assertThat(again.status().clusterId()).isEqualTo(CLUSTER_ID);
@@ -100,7 +100,7 @@ class DirectoryOfFormat1Test {
 
     @Test
     void hasTheFeaturesOfTheFloorBeforeItIsFinalized() throws Exception {
-        try (Datastore store = open()) {
+        try (MemberStore store = open()) {
             assertThat(store.version().current()).isEqualTo(Release.FLOOR);
             get(store.databases().create("app"));
             Polling.await(
@@ -108,7 +108,7 @@ class DirectoryOfFormat1Test {
                     () -> Files.readString(directory.resolve("VERSION")).contains("quorlite 2"));
             get(store.finalizeUpgrade());
         }
-        try (Datastore again = open()) {
+        try (MemberStore again = open()) {
             assertThat(again.version().current()).isEqualTo(Release.THIS);
             assertThat(read(again, 0)).containsExactly(A, D, LEASED_1, LEASED_2);
         }
@@ -119,22 +119,22 @@ class DirectoryOfFormat1Test {
         Fixtures.unzip("v2/backups.zip", temp);
         DatastoreConfig config = DatastoreConfig.inDirectory(temp.resolve("restored"));
 
-        Datastore.restore(temp.resolve("format1.db"), config);
+        MemberStore.restore(temp.resolve("format1.db"), config);
 
-        try (Datastore store = Datastore.open(config)) {
+        try (MemberStore store = MemberStore.open(config)) {
             assertThat(read(store, 0)).containsExactly(A, D, LEASED_1, LEASED_2);
             assertThat(get(store.leases())).containsExactly(7L, 8L);
         }
     }
 
-    private Datastore open() throws IOException {
-        return Datastore.open(DatastoreConfig.builder(directory)
+    private MemberStore open() throws IOException {
+        return MemberStore.open(DatastoreConfig.builder(directory)
                 .name("n1")
                 .clusterToken("golden")
                 .build());
     }
 
-    private static List<KeyValue> read(Datastore store, long revision) throws Exception {
+    private static List<KeyValue> read(MemberStore store, long revision) throws Exception {
         return get(store.range(at(revision), ReadLevel.LINEARIZABLE)).kvs();
     }
 

@@ -5,12 +5,12 @@ import static io.quorlite.datastore.LoopbackCluster.put;
 import static io.quorlite.datastore.TestSqlClient.values;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.auth.Caller;
 import io.quorlite.datastore.DatabasesTest;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
-import io.quorlite.datastore.HashResult;
 import io.quorlite.datastore.ReadLevel;
+import io.quorlite.datastore.internal.HashResult;
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.datastore.internal.auth.Caller;
 import io.quorlite.members.Release;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
@@ -49,7 +49,7 @@ class DirectoryOfFormat2Test {
 
     @Test
     void keepsIdentityKeysLeasesAndUsers() throws Exception {
-        try (Datastore store = open()) {
+        try (MemberStore store = open()) {
             assertThat(store.status().clusterId()).isEqualTo(0x3d7e904f3fdd7af5L);
             assertThat(store.status().replication().memberId()).isEqualTo(0x132b49d14158be1bL);
             assertThat(get(store.range(Op.Range.of(KeyRange.all()), ReadLevel.LINEARIZABLE))
@@ -68,7 +68,7 @@ class DirectoryOfFormat2Test {
     void replaysSqlTransactionsThatExistOnlyInTheLog() throws Exception {
         assertThat(namesInShopFile()).as("the fixture before replay").isEqualTo("nut");
 
-        try (Datastore store = open()) {
+        try (MemberStore store = open()) {
             assertThat(values(store, "shop", ITEMS)).containsExactly(BOLT, GREETINGS);
             assertThat(values(store, "shop", "SELECT count(*) FROM item")).containsExactly(2L);
             assertThat(values(store, "notes", "SELECT body FROM note('raft')")).containsExactly("raft and sqlite");
@@ -77,7 +77,7 @@ class DirectoryOfFormat2Test {
 
     @Test
     void acceptsWritesBeforeAndAfterFinalizingUpgrade() throws Exception {
-        try (Datastore store = open()) {
+        try (MemberStore store = open()) {
             assertThat(put(store, "a", "4")).isEqualTo(6);
             DatabasesTest.run(store, "shop", "INSERT INTO item (name) VALUES ('before')");
             assertThat(store.version().current()).isEqualTo(Release.FLOOR);
@@ -85,7 +85,7 @@ class DirectoryOfFormat2Test {
             get(store.finalizeUpgrade());
             DatabasesTest.run(store, "shop", "INSERT INTO item (name) VALUES ('after')");
         }
-        try (Datastore again = open()) {
+        try (MemberStore again = open()) {
             assertThat(put(again, "a", "5")).isEqualTo(7);
             assertThat(again.version().current()).isEqualTo(Release.THIS);
             assertThat(values(again, "shop", "SELECT id || name FROM item ORDER BY id"))
@@ -101,8 +101,8 @@ class DirectoryOfFormat2Test {
         }
     }
 
-    private Datastore open() throws IOException {
-        return Datastore.open(DatastoreConfig.builder(directory)
+    private MemberStore open() throws IOException {
+        return MemberStore.open(DatastoreConfig.builder(directory)
                 .name("n1")
                 .clusterToken("golden")
                 .build());

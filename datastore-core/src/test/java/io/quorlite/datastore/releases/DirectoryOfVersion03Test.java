@@ -5,12 +5,12 @@ import static io.quorlite.datastore.LoopbackCluster.put;
 import static io.quorlite.datastore.TestSqlClient.values;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.auth.Caller;
 import io.quorlite.datastore.DatabasesTest;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
-import io.quorlite.datastore.HashResult;
 import io.quorlite.datastore.ReadLevel;
+import io.quorlite.datastore.internal.HashResult;
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.datastore.internal.auth.Caller;
 import io.quorlite.internal.sql.storage.SqlFile;
 import io.quorlite.internal.storage.sqlite.Throttle;
 import io.quorlite.members.Release;
@@ -46,7 +46,7 @@ class DirectoryOfVersion03Test {
                 .as("commit groups in the file before replay")
                 .isOne();
 
-        try (Datastore store = open()) {
+        try (MemberStore store = open()) {
             DatabasesTest.run(store, "shop", "INSERT INTO item (name) VALUES ('later')");
 
             assertThat(values(store, "shop", ITEMS)).containsExactly("2 Grüße 5", "3 tbolt 800000", "4 later 5");
@@ -58,7 +58,7 @@ class DirectoryOfVersion03Test {
     void replaysKeysLeasesAndUsersFromTheLog() throws Exception {
         Fixtures.unzip("v3/release.zip", directory);
 
-        try (Datastore store = open()) {
+        try (MemberStore store = open()) {
             assertThat(store.status().clusterId()).isEqualTo(0x31171a7265f5ffe4L);
             assertThat(store.status().replication().memberId()).isEqualTo(0x4ff25a429b72891bL);
             assertThat(get(store.range(Op.Range.of(KeyRange.all()), ReadLevel.LINEARIZABLE))
@@ -76,22 +76,22 @@ class DirectoryOfVersion03Test {
     @Test
     void acceptsWritesBeforeAndAfterFinalizingUpgrade() throws Exception {
         Fixtures.unzip("v3/release.zip", directory);
-        try (Datastore store = open()) {
+        try (MemberStore store = open()) {
             assertThat(put(store, "a", "4")).isEqualTo(6);
             assertThat(store.version().current()).isEqualTo(Release.FLOOR);
 
             get(store.finalizeUpgrade());
             DatabasesTest.run(store, "shop", "INSERT INTO item (name) VALUES ('after')");
         }
-        try (Datastore again = open()) {
+        try (MemberStore again = open()) {
             assertThat(put(again, "a", "5")).isEqualTo(7);
             assertThat(again.version().current()).isEqualTo(Release.THIS);
             assertThat(values(again, "shop", ITEMS)).containsExactly("2 Grüße 5", "3 tbolt 800000", "4 after 5");
         }
     }
 
-    private Datastore open() throws IOException {
-        return Datastore.open(DatastoreConfig.builder(directory)
+    private MemberStore open() throws IOException {
+        return MemberStore.open(DatastoreConfig.builder(directory)
                 .name("n1")
                 .clusterToken("golden")
                 .build());

@@ -7,10 +7,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorlite.datastore.DatabasesTest;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
-import io.quorlite.datastore.HashResult;
 import io.quorlite.datastore.ReadLevel;
+import io.quorlite.datastore.internal.HashResult;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.members.Release;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
@@ -44,7 +44,7 @@ class DirectoryOfVersion04Test {
 
     @Test
     void hasEveryKeyLeaseAndRow() throws Exception {
-        try (Datastore store = open()) {
+        try (MemberStore store = open()) {
             assertThat(get(store.range(Op.Range.of(KeyRange.all()), ReadLevel.LINEARIZABLE))
                             .kvs())
                     .hasSize(511)
@@ -67,7 +67,7 @@ class DirectoryOfVersion04Test {
             database.createStatement().execute("UPDATE history SET version = 7 WHERE key = CAST('/a/200' AS BLOB)");
         }
 
-        try (Datastore store = open()) {
+        try (MemberStore store = open()) {
             assertThat(put(store, "a", "1")).isEqualTo(614);
         }
         Files.delete(directory.resolve("db/quorlite.db.keys"));
@@ -76,7 +76,7 @@ class DirectoryOfVersion04Test {
 
     @Test
     void keepsQuotasAndForeignKeySettingBeforeAndAfterFinalizingUpgrade() throws Exception {
-        try (Datastore store = open()) {
+        try (MemberStore store = open()) {
             assertThat(put(store, "/a/1", "before")).isEqualTo(614);
             assertThat(store.version().current()).isEqualTo(Release.FLOOR);
             assertQuotas(store);
@@ -84,7 +84,7 @@ class DirectoryOfVersion04Test {
 
             get(store.finalizeUpgrade());
         }
-        try (Datastore again = open()) {
+        try (MemberStore again = open()) {
             assertThat(put(again, "/a/1", "after")).isEqualTo(615);
             assertThat(again.version().current()).isEqualTo(Release.THIS);
             assertQuotas(again);
@@ -96,13 +96,13 @@ class DirectoryOfVersion04Test {
         }
     }
 
-    private static void assertQuotas(Datastore store) {
+    private static void assertQuotas(MemberStore store) {
         assertThatThrownBy(() -> put(store, "/a/500", "")).hasMessageContaining("quota of 500 keys");
         assertThatThrownBy(() -> put(store, "/b/1", "v".repeat(900))).hasMessageContaining("quota of 1000 bytes");
     }
 
-    private Datastore open() throws IOException {
-        return Datastore.open(DatastoreConfig.builder(directory)
+    private MemberStore open() throws IOException {
+        return MemberStore.open(DatastoreConfig.builder(directory)
                 .name("n1")
                 .clusterToken("golden")
                 .build());

@@ -7,11 +7,11 @@ import static io.quorlite.testing.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.datastore.DatabasesTest;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreAccess;
 import io.quorlite.datastore.DatastoreConfig;
-import io.quorlite.datastore.HashResult;
-import io.quorlite.datastore.QuorumLoss;
+import io.quorlite.datastore.internal.HashResult;
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.datastore.internal.QuorumLoss;
 import io.quorlite.internal.salvage.Salvage;
 import io.quorlite.internal.sql.pages.DatabaseHeader;
 import io.quorlite.members.Release;
@@ -52,7 +52,7 @@ class DirectoryOfVersion05Test {
             Files.delete(directory.resolve("db/sql/2.db-shm"));
         }
 
-        try (Datastore store = open()) {
+        try (MemberStore store = open()) {
             assertKeys(store, 190_261_725, STOPPED_REVISION + 1);
             assertThat(values(store, "written", ITEMS)).containsExactly("Grüße 5", "tbolt 800000", "first 5");
             assertThat(values(store, "unwritten", ITEMS)).containsExactly("Grüße 5", "tbolt 800000");
@@ -63,14 +63,14 @@ class DirectoryOfVersion05Test {
     void restoredDatabasesAcceptTheirFirstWriteBeforeAndAfterFinalizingUpgrade() throws Exception {
         Fixtures.unzip("v5/stopped.zip", directory);
 
-        try (Datastore store = open()) {
+        try (MemberStore store = open()) {
             assertKeys(store, -36_144_201, STOPPED_REVISION);
             assertThat(store.version().current()).isEqualTo(Release.FLOOR);
             DatabasesTest.run(store, "written", "INSERT INTO item VALUES ('early')");
             get(store.finalizeUpgrade());
             DatabasesTest.run(store, "unwritten", "INSERT INTO item VALUES ('late')");
         }
-        try (Datastore again = open()) {
+        try (MemberStore again = open()) {
             assertThat(put(again, "a", "2")).isEqualTo(STOPPED_REVISION + 1);
             assertThat(again.version().current()).isEqualTo(Release.THIS);
             assertThat(values(again, "written", ITEMS)).containsExactly("Grüße 5", "tbolt 800000", "early 5");
@@ -81,7 +81,7 @@ class DirectoryOfVersion05Test {
     @Test
     void finalizingUpgradeGivesRestoredDatabasesChecksumsWithoutSendingTheirPages() throws Exception {
         Fixtures.unzip("v5/stopped.zip", directory);
-        try (Datastore store = open()) {
+        try (MemberStore store = open()) {
             get(store.finalizeUpgrade());
             for (String name : store.databases().names()) {
                 await(
@@ -107,7 +107,7 @@ class DirectoryOfVersion05Test {
         }
 
         assertThat(DatabaseHeader.positionOf(directory.resolve("db/sql/1.db"))).isNotNull();
-        try (Datastore store = open()) {
+        try (MemberStore store = open()) {
             DatabasesTest.run(store, "unwritten", "INSERT INTO item VALUES ('late')");
             assertThat(Files.size(directory.resolve("db/sql/1.db-wal"))).isLessThan(100_000);
             assertThat(values(store, "unwritten", ITEMS)).containsExactly("Grüße 5", "tbolt 800000", "late 4");
@@ -119,20 +119,20 @@ class DirectoryOfVersion05Test {
     @Test
     void replaysConversionInPlace() throws Exception {
         Fixtures.unzip("v6/converted.zip", directory);
-        try (Datastore store = open()) {
+        try (MemberStore store = open()) {
             assertThat(values(store, "written", ITEMS)).containsExactly("Grüße 5", "tbolt 800000", "first 5");
         }
     }
 
     /** Compares the keys with the hash that release 0.5 computed. */
-    private static void assertKeys(Datastore store, int hash, long revision) throws Exception {
+    private static void assertKeys(MemberStore store, int hash, long revision) throws Exception {
         get(store.checkLinearizable());
         assertThat(get(store.hash(0))).isEqualTo(new HashResult(hash, revision, RESTORED_REVISION, revision));
         assertThat(get(store.leaseTimeToLive(7, true)).keys()).containsExactly(Bytes.utf8("leased"));
     }
 
-    private Datastore open() throws IOException {
-        return Datastore.open(DatastoreConfig.builder(directory)
+    private MemberStore open() throws IOException {
+        return MemberStore.open(DatastoreConfig.builder(directory)
                 .name("n1")
                 .clusterToken("golden")
                 .build());

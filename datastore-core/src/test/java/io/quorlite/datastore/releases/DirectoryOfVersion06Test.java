@@ -5,9 +5,9 @@ import static io.quorlite.datastore.TestSqlClient.values;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.datastore.DatabasesTest;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
-import io.quorlite.datastore.HashResult;
+import io.quorlite.datastore.internal.HashResult;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.members.Release;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.testing.JdkSensitive;
@@ -40,7 +40,7 @@ class DirectoryOfVersion06Test {
                 .clusterToken("golden")
                 .build();
 
-        try (Datastore store = Datastore.open(config)) {
+        try (MemberStore store = MemberStore.open(config)) {
             get(store.checkLinearizable());
             assertThat(get(store.hash(0))).isEqualTo(new HashResult(-2_012_335_199, 4, -1, 4));
             assertThat(get(store.leaseTimeToLive(7, true)).keys()).containsExactly(Bytes.utf8("leased"));

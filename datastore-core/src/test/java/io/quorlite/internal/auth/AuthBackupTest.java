@@ -3,11 +3,11 @@ package io.quorlite.internal.auth;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorlite.auth.AuthChange;
-import io.quorlite.auth.AuthException;
-import io.quorlite.auth.AuthFixture;
-import io.quorlite.auth.AuthState;
-import io.quorlite.auth.Caller;
+import io.quorlite.datastore.internal.auth.AuthChange;
+import io.quorlite.datastore.internal.auth.AuthException;
+import io.quorlite.datastore.internal.auth.AuthFixture;
+import io.quorlite.datastore.internal.auth.AuthState;
+import io.quorlite.datastore.internal.auth.Caller;
 import io.quorlite.internal.system.SystemTable;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.system.SystemRecord;

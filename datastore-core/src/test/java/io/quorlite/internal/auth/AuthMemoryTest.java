@@ -2,10 +2,10 @@ package io.quorlite.internal.auth;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorlite.auth.AuthChange;
-import io.quorlite.auth.AuthException;
-import io.quorlite.auth.AuthFixture;
-import io.quorlite.auth.Permission;
+import io.quorlite.datastore.internal.auth.AuthChange;
+import io.quorlite.datastore.internal.auth.AuthException;
+import io.quorlite.datastore.internal.auth.AuthFixture;
+import io.quorlite.datastore.internal.auth.Permission;
 import io.quorlite.mvcc.Bytes;
 import org.junit.jupiter.api.Test;
 

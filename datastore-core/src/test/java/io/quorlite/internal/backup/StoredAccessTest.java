@@ -3,10 +3,10 @@ package io.quorlite.internal.backup;
 import static io.quorlite.datastore.LoopbackCluster.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.auth.AuthChange;
-import io.quorlite.auth.Caller;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.datastore.internal.auth.AuthChange;
+import io.quorlite.datastore.internal.auth.Caller;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.system.SystemTxn;
 import io.quorlite.testing.Full;
@@ -29,7 +29,7 @@ class StoredAccessTest {
     @Test
     void detachedDatabaseHasNoTraceOfTheRemovedRecords(@TempDir Path temp) throws Exception {
         Path backup = temp.resolve("backup.db");
-        try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(temp.resolve("original")))) {
+        try (MemberStore store = MemberStore.open(DatastoreConfig.inDirectory(temp.resolve("original")))) {
             for (int i = 0; i < RECORDS; i++) {
                 get(store.client(Caller.HOST).accounts().change(AuthChange.addUser("secret-user-" + i, null)));
                 get(store.system().commit(SystemTxn.put("sql-token/" + i, Bytes.utf8("secret-token".repeat(20)))));
@@ -40,7 +40,7 @@ class StoredAccessTest {
         }
         assertThat(secretsIn(backup)).isEqualTo(SECRETS);
         Path copy = temp.resolve("copy");
-        Datastore.restore(backup, DatastoreConfig.inDirectory(copy));
+        MemberStore.restore(backup, DatastoreConfig.inDirectory(copy));
 
         StoredAccess.detach(copy);
 

@@ -3,17 +3,20 @@ package io.quorlite.internal.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreAccess;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.datastore.DatastoreException.Kind;
 import io.quorlite.datastore.FailureKinds;
-import io.quorlite.datastore.HashResult;
 import io.quorlite.datastore.LoopbackCluster;
 import io.quorlite.datastore.ReadLevel;
 import io.quorlite.datastore.RecordingSink;
 import io.quorlite.datastore.ScriptedReplication;
+import io.quorlite.datastore.internal.HashResult;
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.datastore.internal.replication.CommittedEntry;
+import io.quorlite.datastore.internal.replication.Replica;
+import io.quorlite.datastore.internal.replication.Replication;
 import io.quorlite.internal.command.Command;
 import io.quorlite.internal.command.CommandCodec;
 import io.quorlite.internal.command.Proposal;
@@ -25,12 +28,9 @@ import io.quorlite.mvcc.KeyRange;
 import io.quorlite.mvcc.Op;
 import io.quorlite.mvcc.OpResult;
 import io.quorlite.mvcc.Txn;
-import io.quorlite.replication.CommittedEntry;
 import io.quorlite.replication.CorruptLogException;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.PeerAddress;
-import io.quorlite.replication.Replica;
-import io.quorlite.replication.Replication;
 import io.quorlite.testing.Polling;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
@@ -57,7 +57,7 @@ class NodeFailureTest {
     @Test
     void stopsServingAndWritingAfterFatalError() throws Exception {
         ScriptedReplication log = new ScriptedReplication();
-        try (Datastore store = open(log)) {
+        try (MemberStore store = open(log)) {
             CompletableFuture<OpResult.Put> sent = store.put(put("a"));
             CompletableFuture<Void> terminated = store.terminated();
             RecordingSink sink = new RecordingSink();
@@ -84,7 +84,7 @@ class NodeFailureTest {
     @Test
     void requestsAfterLogCorruptionAdviseRestart() throws Exception {
         ScriptedReplication log = new ScriptedReplication();
-        try (Datastore store = open(log)) {
+        try (MemberStore store = open(log)) {
             replica(log).fatal(new CorruptLogException("segment 7 is corrupt"));
 
             assertThat(FailureKinds.kindOf(store.put(put("a")))).isEqualTo(Kind.STOPPED);
@@ -96,7 +96,7 @@ class NodeFailureTest {
     @Test
     void applyThrowsOnUndecodableEntry() throws Exception {
         ScriptedReplication log = new ScriptedReplication();
-        try (Datastore store = open(log)) {
+        try (MemberStore store = open(log)) {
             assertThatThrownBy(() -> replica(log).apply(List.of(new CommittedEntry(1, 1, new byte[] {99, 1, 2}))))
                     .hasMessageContaining("version 99");
             assertThat(store.revision()).isEqualTo(1);
@@ -106,7 +106,7 @@ class NodeFailureTest {
     @Test
     void skipsRedeliveredEntries() throws Exception {
         ScriptedReplication log = new ScriptedReplication();
-        try (Datastore store = open(log)) {
+        try (MemberStore store = open(log)) {
             CommittedEntry first = entry(1);
             CommittedEntry second = entry(2);
 
@@ -122,7 +122,7 @@ class NodeFailureTest {
     @Test
     void commandBoundToAnotherTermIsNoOp() throws Exception {
         ScriptedReplication log = new ScriptedReplication();
-        try (Datastore store = open(log)) {
+        try (MemberStore store = open(log)) {
             Command put = new Command.Write(Txn.of(put("a")));
             Proposal bound = new Proposal(new RequestId(1, 1), new Command.InTerm(3, put));
             byte[] data = CommandCodec.encode(List.of(bound), 100);
@@ -139,7 +139,7 @@ class NodeFailureTest {
     void installedSnapshotReplacesStore() throws Exception {
         Path copy = temp.resolve("copy.db");
         HashResult hash;
-        try (Datastore source = openOnMemory(temp.resolve("source"))) {
+        try (MemberStore source = openOnMemory(temp.resolve("source"))) {
             for (int i = 0; i < 20; i++) {
                 LoopbackCluster.put(source, "key-" + i, "value");
             }
@@ -148,7 +148,7 @@ class NodeFailureTest {
             DatastoreAccess.node(source).replica().copyTo(copy);
         }
         ScriptedReplication log = new ScriptedReplication();
-        try (Datastore store = open(log)) {
+        try (MemberStore store = open(log)) {
             CompletableFuture<OpResult.Put> sent = store.put(put("a"));
 
             replica(log).install(copy);
@@ -165,12 +165,12 @@ class NodeFailureTest {
     void singleNodeRejectsCorruptRowAndServesOthers() throws Exception {
         Path dir = temp.resolve("d");
         String value = "value-to-be-damaged".repeat(20);
-        try (Datastore store = openOnMemory(dir)) {
+        try (MemberStore store = openOnMemory(dir)) {
             LoopbackCluster.put(store, "a", value);
         }
         flipABit(dir.resolve("db/quorlite.db"), value);
 
-        try (Datastore store = openOnMemory(dir)) {
+        try (MemberStore store = openOnMemory(dir)) {
             CompletableFuture<?> read = store.range(Op.Range.of(KeyRange.all()), ReadLevel.SERIALIZABLE);
 
             assertThat(FailureKinds.kindOf(read)).isEqualTo(Kind.CORRUPT);
@@ -189,12 +189,12 @@ class NodeFailureTest {
     void senderDetectsCorruptionInSnapshot() throws Exception {
         Path dir = temp.resolve("source");
         String value = "value-to-be-copied".repeat(20);
-        try (Datastore store = openOnMemory(dir)) {
+        try (MemberStore store = openOnMemory(dir)) {
             LoopbackCluster.put(store, "a", value);
         }
         flipABit(dir.resolve("db/quorlite.db"), value);
 
-        try (Datastore store = openOnMemory(dir)) {
+        try (MemberStore store = openOnMemory(dir)) {
             assertThat(store.status().alarms()).isEmpty();
             assertThatThrownBy(() -> DatastoreAccess.node(store).replica().copyTo(temp.resolve("copy.db")))
                     .isInstanceOf(CorruptDatabaseException.class);
@@ -202,11 +202,11 @@ class NodeFailureTest {
         }
     }
 
-    private Datastore open(Replication log) throws IOException {
+    private MemberStore open(Replication log) throws IOException {
         return DatastoreAccess.open(configIn(temp.resolve("scripted")), (config, identity, directory) -> log);
     }
 
-    private static Datastore openOnMemory(Path dir) throws IOException {
+    private static MemberStore openOnMemory(Path dir) throws IOException {
         return DatastoreAccess.open(configIn(dir), (config, identity, directory) -> MemoryReplication.single());
     }
 

@@ -3,10 +3,10 @@ package io.quorlite.internal.health;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.LoopbackCluster;
-import io.quorlite.datastore.QuorumLoss;
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.datastore.internal.QuorumLoss;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -26,7 +26,7 @@ class DatabaseOnItsOwnDiskTest {
         Path disk = Files.createTempDirectory(memory, "quorlite");
         try {
             Files.createSymbolicLink(directory.resolve("db"), disk);
-            try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(directory))) {
+            try (MemberStore store = MemberStore.open(DatastoreConfig.inDirectory(directory))) {
                 for (int i = 0; i < WRITES; i++) {
                     LoopbackCluster.put(store, "key", String.valueOf(i));
                 }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorlite.backup.DamagedBackupException;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreAccess;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.DatastoreException;
@@ -13,7 +12,8 @@ import io.quorlite.datastore.Disks;
 import io.quorlite.datastore.FailureKinds;
 import io.quorlite.datastore.LoopbackCluster;
 import io.quorlite.datastore.ReadLevel;
-import io.quorlite.disk.DiskStatus.Room;
+import io.quorlite.datastore.internal.DiskStatus.Room;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.raft.memory.MemoryReplication;
 import io.quorlite.internal.storage.disk.Volume;
 import io.quorlite.internal.storage.sqlite.InsufficientSpaceException;
@@ -66,7 +66,7 @@ class FullDiskTest {
     Path temp;
 
     private final FakeVolume volume = new FakeVolume();
-    private Datastore store;
+    private MemberStore store;
 
     @BeforeEach
     void open() throws Exception {

@@ -2,13 +2,13 @@ package io.quorlite.internal.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreAccess;
 import io.quorlite.datastore.DatastoreException.Kind;
 import io.quorlite.datastore.Disks;
 import io.quorlite.datastore.FailureKinds;
 import io.quorlite.datastore.LoopbackCluster;
-import io.quorlite.disk.DiskStatus.Room;
+import io.quorlite.datastore.internal.DiskStatus.Room;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.node.RaftLog;
 import io.quorlite.internal.storage.disk.Volume;
 import io.quorlite.mvcc.Bytes;
@@ -52,7 +52,7 @@ class FullDisksTest {
     Path temp;
 
     private final List<FakeVolume> volumes = new ArrayList<>();
-    private final List<Datastore> stores = new ArrayList<>();
+    private final List<MemberStore> stores = new ArrayList<>();
 
     @BeforeEach
     void open() throws Exception {
@@ -61,7 +61,7 @@ class FullDisksTest {
             volumes.add(new FakeVolume());
             stores.add(DatastoreAccess.open(cluster.config(i).build(), RaftLog::create, Disks.on(volumes.get(i))));
         }
-        for (Datastore store : stores) {
+        for (MemberStore store : stores) {
             Polling.await("a leader that all follow", () -> {
                 return store.checkLinearizable()
                         .handle((revision, failure) -> failure == null)
@@ -72,7 +72,7 @@ class FullDisksTest {
 
     @AfterEach
     void close() {
-        stores.forEach(Datastore::close);
+        stores.forEach(MemberStore::close);
     }
 
     @Test
@@ -137,7 +137,7 @@ class FullDisksTest {
         return leader();
     }
 
-    private boolean leads(Datastore store) {
+    private boolean leads(MemberStore store) {
         return store.status().replication().isLeader();
     }
 

@@ -3,10 +3,10 @@ package io.quorlite.internal.health;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreAccess;
 import io.quorlite.datastore.LoopbackCluster;
 import io.quorlite.datastore.ReadLevel;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.memory.HeapLimits;
 import io.quorlite.internal.node.MemberEnvironment;
 import io.quorlite.internal.node.RaftLog;
@@ -38,12 +38,12 @@ class MixedHeapsTest {
     @TempDir
     Path temp;
 
-    private final List<Datastore> stores = new ArrayList<>();
+    private final List<MemberStore> stores = new ArrayList<>();
     private int batches;
 
     @AfterEach
     void close() {
-        stores.forEach(Datastore::close);
+        stores.forEach(MemberStore::close);
     }
 
     @Test
@@ -58,7 +58,7 @@ class MixedHeapsTest {
                     new MemberEnvironment(
                             real.nanoClock(), real.random(), real.threads(), real.stores(), real.volumes(), heap)));
         }
-        Datastore large = stores.get(1);
+        MemberStore large = stores.get(1);
         Polling.await(
                 "a key index near the small member's limit",
                 () -> putHundredKeys(large) && large.indexMemory().usedBytes() > SMALL.indexWarningBytes());
@@ -80,13 +80,13 @@ class MixedHeapsTest {
                 .hasMessageContaining("another member with a smaller heap");
 
         stores.get(0).close();
-        stores.set(0, Datastore.open(cluster.config(0).build()));
+        stores.set(0, MemberStore.open(cluster.config(0).build()));
         Polling.await(
                 "a write after the small member got a larger heap",
                 () -> large.status().alarms().isEmpty() && putHundredKeys(large));
     }
 
-    private boolean putHundredKeys(Datastore store) throws Exception {
+    private boolean putHundredKeys(MemberStore store) throws Exception {
         assertThat(batches).as("accepted batches").isLessThan(BATCHES_MAX);
         boolean accepted = LoopbackCluster.get(
                 store.txn(hundredKeys(), ReadLevel.LINEARIZABLE).handle((result, failure) -> failure == null));

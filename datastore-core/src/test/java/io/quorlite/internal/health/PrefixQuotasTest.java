@@ -5,16 +5,16 @@ import static io.quorlite.datastore.LoopbackCluster.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorlite.auth.AuthChange;
-import io.quorlite.auth.AuthException;
-import io.quorlite.auth.Caller;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreAccess;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.DatastoreException.Kind;
 import io.quorlite.datastore.LoopbackCluster;
 import io.quorlite.datastore.ReadLevel;
-import io.quorlite.datastore.StoreClient;
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.datastore.internal.StoreClient;
+import io.quorlite.datastore.internal.auth.AuthChange;
+import io.quorlite.datastore.internal.auth.AuthException;
+import io.quorlite.datastore.internal.auth.Caller;
 import io.quorlite.internal.concurrent.NodeThreads;
 import io.quorlite.internal.kvstore.index.SpaceUsage;
 import io.quorlite.internal.node.MemberEnvironment;
@@ -61,14 +61,14 @@ class PrefixQuotasTest {
     Path temp;
 
     private final List<ScheduledExecutorService> timers = new ArrayList<>();
-    private Datastore store;
+    private MemberStore store;
 
     @BeforeEach
     void open() throws Exception {
         store = open("n1", RaftLog::create);
     }
 
-    private Datastore open(String name, ReplicationFactory replication) throws Exception {
+    private MemberStore open(String name, ReplicationFactory replication) throws Exception {
         MemberEnvironment real = MemberEnvironment.REAL;
         return DatastoreAccess.open(
                 DatastoreConfig.builder(temp.resolve(name))
@@ -262,8 +262,8 @@ class PrefixQuotasTest {
         MemoryGroup group = new MemoryGroup(List.of(
                 new Member(1, "m1", new PeerAddress("127.0.0.1", 1), false),
                 new Member(2, "m2", new PeerAddress("127.0.0.1", 2), true)));
-        try (Datastore first = open("m1", (config, identity, directory) -> group.member(1));
-                Datastore second = open("m2", (config, identity, directory) -> group.member(2))) {
+        try (MemberStore first = open("m1", (config, identity, directory) -> group.member(1));
+                MemberStore second = open("m2", (config, identity, directory) -> group.member(2))) {
             set(first, "/a/", 0, 0, 1);
             get(first.put(put("/a/1", 100)));
             get(second.put(put("/a/2", 100)));
@@ -340,7 +340,7 @@ class PrefixQuotasTest {
                         config -> config.snapshotEntries(20).logTailEntries(5))
                 .startAll()) {
             int lagging = cluster.follower();
-            Datastore leader = cluster.member(cluster.leader());
+            MemberStore leader = cluster.member(cluster.leader());
             set(leader, "/a/", 1_000_000, 0, 0);
             cluster.awaitEqual();
             cluster.stop(lagging);
@@ -348,11 +348,11 @@ class PrefixQuotasTest {
             for (int i = 0; i < 100; i++) {
                 get(leader.put(put("/a/" + i % 10, 100)));
             }
-            for (Datastore member : cluster.members()) {
+            for (MemberStore member : cluster.members()) {
                 get(member.compactLog());
             }
             for (int run = 0; run < 2; run++) { // installs a snapshot, then restarts
-                Datastore member = cluster.start(lagging);
+                MemberStore member = cluster.start(lagging);
                 cluster.awaitEqual();
                 get(member.put(put("/b/", 100))); // is applied after the member has reloaded its quotas
                 assertThat(usage(member, "/a/")).isEqualTo(new SpaceUsage(10, 100, 10_000));
@@ -369,14 +369,14 @@ class PrefixQuotasTest {
             get(leader.put(put("/b/", 100)));
             get(leader.compact(leader.revision(), true));
             cluster.awaitEqual();
-            for (Datastore member : cluster.members()) {
+            for (MemberStore member : cluster.members()) {
                 Polling.await("the sweep", () -> usage(member, "/a/").equals(new SpaceUsage(10, 10, 1_000)));
                 assertThatThrownBy(() -> get(member.put(put("/a/0", 101)))).hasMessageContaining("quota of 1100 bytes");
             }
         }
         DatastoreConfig fresh = DatastoreConfig.inDirectory(temp.resolve("fresh"));
-        Datastore.restore(backup, fresh);
-        try (Datastore restored = Datastore.open(fresh)) {
+        MemberStore.restore(backup, fresh);
+        try (MemberStore restored = MemberStore.open(fresh)) {
             Polling.await("the sweep", () -> usage(restored, "/a/").equals(new SpaceUsage(10, 10, 1_000)));
             assertThatThrownBy(() -> get(restored.put(put("/a/0", 9_001))))
                     .hasMessageContaining("quota of 10000 bytes");
@@ -420,11 +420,11 @@ class PrefixQuotasTest {
         return new Op.DeleteRange(KeyRange.single(Bytes.utf8(key)), false);
     }
 
-    private static SpaceUsage usage(Datastore member, String prefix) {
+    private static SpaceUsage usage(MemberStore member, String prefix) {
         return member.prefixQuotas().usage(Bytes.utf8(prefix));
     }
 
-    private static PrefixQuota set(Datastore member, String prefix, long bytes, long keys, long writesPerSecond)
+    private static PrefixQuota set(MemberStore member, String prefix, long bytes, long keys, long writesPerSecond)
             throws Exception {
         PrefixQuota quota = new PrefixQuota(Bytes.utf8(prefix), bytes, keys, writesPerSecond);
         get(member.system().commit(SystemTxn.put(quota.recordName(), quota.recordValue())));

@@ -5,12 +5,12 @@ import static io.quorlite.datastore.LoopbackCluster.put;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreAccess;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.DatastoreException.Kind;
 import io.quorlite.datastore.FailureKinds;
 import io.quorlite.datastore.ReadLevel;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.backup.BackupFiles;
 import io.quorlite.internal.command.Command;
 import io.quorlite.internal.memory.HeapLimits;
@@ -49,7 +49,7 @@ class SmallHeapTest {
     @TempDir
     Path temp;
 
-    private Datastore open() throws IOException {
+    private MemberStore open() throws IOException {
         MemberEnvironment real = MemberEnvironment.REAL;
         return DatastoreAccess.open(
                 DatastoreConfig.inDirectory(temp.resolve("small")),
@@ -58,7 +58,7 @@ class SmallHeapTest {
                         real.nanoClock(), real.random(), real.threads(), real.stores(), real.volumes(), HEAP));
     }
 
-    private static void putLargeValues(Datastore store) throws Exception {
+    private static void putLargeValues(MemberStore store) throws Exception {
         for (int i = 0; i < 10; i++) {
             put(store, "large" + i, "x".repeat(50_000));
         }
@@ -74,7 +74,7 @@ class SmallHeapTest {
 
     @Test
     void rejectsRequestWithHugeResultAndChangesNothing() throws Exception {
-        try (Datastore store = open()) {
+        try (MemberStore store = open()) {
             putLargeValues(store);
             long revision = store.revision();
             Op.Range sorted = new Op.Range(
@@ -108,7 +108,7 @@ class SmallHeapTest {
 
     @Test
     void concurrentWritesGetResultsThatWouldNotFitTogether() throws Exception {
-        try (Datastore store = open()) {
+        try (MemberStore store = open()) {
             putLargeValues(store);
             List<CompletableFuture<TxnResult>> results = new ArrayList<>();
             for (KeyRange keys : List.of(KeyRange.single(Bytes.utf8("large0")), KeyRange.prefix(Bytes.utf8("large")))) {
@@ -126,7 +126,7 @@ class SmallHeapTest {
 
     @Test
     void rejectsWriteThatWouldScanDatabaseThousandsOfTimes() throws Exception {
-        try (Datastore store = open()) {
+        try (MemberStore store = open()) {
             putLargeValues(store);
             DatastoreAccess.node(store).state().save(); // the database's size counts saved rows
             Compare scan =
@@ -146,7 +146,7 @@ class SmallHeapTest {
     /** The proposer is used directly, as if the data had grown after the check, or release 0.2 had logged the entry. */
     @Test
     void appliesCommittedWriteWhoseResultDoesNotFit() throws Exception {
-        try (Datastore store = open()) {
+        try (MemberStore store = open()) {
             putLargeValues(store);
             Txn txn = txn(List.of(ALL, new Op.DeleteRange(KeyRange.prefix(Bytes.utf8("large")), true), putOf("a")));
 
@@ -168,7 +168,7 @@ class SmallHeapTest {
     @Test
     void rejectsGrowthOfAFullIndexAndRecoversAfterACompaction() throws Exception {
         long full;
-        try (Datastore store = open()) {
+        try (MemberStore store = open()) {
             int batch = 0;
             while (batch < 100
                     && get(store.txn(hundredKeys(batch), ReadLevel.LINEARIZABLE)
@@ -184,7 +184,7 @@ class SmallHeapTest {
             store.backup(temp.resolve("full.db"));
         }
         assertThat(BackupFiles.facts(temp.resolve("full.db")).indexBytes()).isEqualTo(full);
-        try (Datastore store = open()) {
+        try (MemberStore store = open()) {
             assertThat(store.indexMemory().usedBytes()).isEqualTo(full);
 
             get(store.compact(
@@ -216,7 +216,7 @@ class SmallHeapTest {
 
     @Test
     void acceptsTheApiserversCompactionWriteAtTheQuota() throws Exception {
-        try (Datastore store = open()) {
+        try (MemberStore store = open()) {
             store.quotaBytes(1);
 
             assertThat(FailureKinds.kindOf(store.put(putOf("a")))).isEqualTo(Kind.NO_SPACE);
@@ -228,13 +228,13 @@ class SmallHeapTest {
     @Test
     void refusesToRestoreMoreKeysThanTheHeapHolds() throws Exception {
         Path backup = temp.resolve("large.db");
-        try (Datastore large = Datastore.open(DatastoreConfig.inDirectory(temp.resolve("large")))) {
+        try (MemberStore large = MemberStore.open(DatastoreConfig.inDirectory(temp.resolve("large")))) {
             for (int batch = 0; batch < 50; batch++) {
                 get(large.txn(hundredKeys(batch), ReadLevel.LINEARIZABLE));
             }
             large.backup(backup);
         }
-        try (Datastore store = open()) {
+        try (MemberStore store = open()) {
             assertThatThrownBy(() -> store.restoreCluster(backup, true, bytes -> {}))
                     .hasMessageContaining("too small for the backup's keys; restart it with a heap of 64m");
             assertThat(store.revision()).isOne();

@@ -3,11 +3,11 @@ package io.quorlite.internal.health;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreAccess;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.Disks;
 import io.quorlite.datastore.LoopbackCluster;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.node.RaftLog;
 import io.quorlite.internal.storage.disk.Volume;
 import io.quorlite.internal.storage.sqlite.SqliteDatabase;
@@ -49,7 +49,7 @@ class SqlDiskSpaceTest {
     @TempDir
     Path temp;
 
-    private final List<Datastore> stores = new ArrayList<>();
+    private final List<MemberStore> stores = new ArrayList<>();
     private final ExecutorService clients = Executors.newCachedThreadPool();
 
     private static final class SmallVolume implements Volume {
@@ -76,7 +76,7 @@ class SqlDiskSpaceTest {
         }
 
         /** Takes all but 6 MiB, as another program would, and also the space that the member frees meanwhile. */
-        void fill(Datastore member) {
+        void fill(MemberStore member) {
             Polling.await("a full disk", () -> {
                 foreignBytes = Math.max(foreignBytes, capacity - size(directory.toFile()) - 6 * MIB);
                 return member.disk().isFull();
@@ -96,7 +96,7 @@ class SqlDiskSpaceTest {
     @AfterEach
     void close() {
         clients.shutdownNow();
-        stores.forEach(Datastore::close);
+        stores.forEach(MemberStore::close);
     }
 
     @Test
@@ -104,7 +104,7 @@ class SqlDiskSpaceTest {
         for (long seed : Seeds.take(6)) {
             SplittableRandom random = new SplittableRandom(seed);
             SmallVolume volume = new SmallVolume(temp.resolve("seed-" + seed), random.nextLong(64, 129) * MIB);
-            Datastore store = open(volume);
+            MemberStore store = open(volume);
             int databases = random.nextInt(8, 25);
             for (int i = 0; i < databases; i++) {
                 create(store, "d" + i);
@@ -141,7 +141,7 @@ class SqlDiskSpaceTest {
     }
 
     /** Runs random writes until three are rejected. Checks that exactly the acknowledged rows were added. */
-    private static long writeUntilRejected(Datastore store, String database, SplittableRandom random)
+    private static long writeUntilRejected(MemberStore store, String database, SplittableRandom random)
             throws SQLException {
         long writer = random.nextLong();
         long rows = 0;
@@ -176,7 +176,7 @@ class SqlDiskSpaceTest {
     @Test
     void vacuumReleasesMoreThanTheDiskHasFree() throws Exception {
         SmallVolume volume = new SmallVolume(temp, 96 * MIB);
-        Datastore store = open(volume);
+        MemberStore store = open(volume);
         create(store, "app");
         assertThat(fill(store, "app")).hasMessageContaining("delete rows, drop a table or a database");
         volume.fill(store);
@@ -194,7 +194,7 @@ class SqlDiskSpaceTest {
 
     @Test
     void vacuumInStepsObeysTheQueryTimeout() throws Exception {
-        Datastore store = open(new SmallVolume(temp, 96 * MIB));
+        MemberStore store = open(new SmallVolume(temp, 96 * MIB));
         create(store, "app");
         for (int i = 0; i < 100; i++) {
             execute(store, "app", INSERT);
@@ -218,7 +218,7 @@ class SqlDiskSpaceTest {
 
     @Test
     void statementThatOutgrowsItsFirstReservationRunsOnce() throws Exception {
-        Datastore store = open(new SmallVolume(temp, 128 * MIB));
+        MemberStore store = open(new SmallVolume(temp, 128 * MIB));
         create(store, "app");
         try (Connection connection = store.databases().dataSource("app").getConnection();
                 Statement statement = connection.createStatement()) {
@@ -236,7 +236,7 @@ class SqlDiskSpaceTest {
     /** The size limit is set with pragmas, which make SQLite parse the client's edited schema. */
     @Test
     void invalidSchemaEditFailsOnlyItsOwnTransaction() throws Exception {
-        Datastore store = open(new SmallVolume(temp, 128 * MIB));
+        MemberStore store = open(new SmallVolume(temp, 128 * MIB));
         create(store, "app");
         for (String reload : List.of(
                 "PRAGMA schema_version = 99",
@@ -281,9 +281,9 @@ class SqlDiskSpaceTest {
     void followerWithSmallerDiskKeepsSpaceForKeys() throws Exception {
         LoopbackCluster cluster = new LoopbackCluster(temp, config -> config.logSegmentBytes(MIB));
         SmallVolume small = openCluster(cluster, 1L << 40, 1L << 40, 64 * MIB).get(2);
-        Datastore large = stores.get(0);
+        MemberStore large = stores.get(0);
         Polling.await("the large leader", () -> {
-            for (Datastore store : stores) {
+            for (MemberStore store : stores) {
                 if (!store.equals(large) && store.status().replication().isLeader()) {
                     store.transferLeadership(large.status().replication().memberId())
                             .handle((done, failure) -> true)
@@ -319,10 +319,10 @@ class SqlDiskSpaceTest {
         awaitAccepted(large, "app", "INSERT INTO t(b) VALUES (randomblob(4000000))");
     }
 
-    private Datastore open(SmallVolume volume) throws Exception {
+    private MemberStore open(SmallVolume volume) throws Exception {
         DatastoreConfig config =
                 DatastoreConfig.builder(volume.directory).logSegmentBytes(MIB).build();
-        Datastore store = DatastoreAccess.open(config, RaftLog::create, Disks.on(volume));
+        MemberStore store = DatastoreAccess.open(config, RaftLog::create, Disks.on(volume));
         stores.add(store);
         return store;
     }
@@ -334,7 +334,7 @@ class SqlDiskSpaceTest {
             volumes.add(new SmallVolume(config.directory(), capacities[i]));
             stores.add(DatastoreAccess.open(config, RaftLog::create, Disks.on(volumes.get(i))));
         }
-        for (Datastore store : stores) {
+        for (MemberStore store : stores) {
             Polling.await(
                     "a leader",
                     () -> store.checkLinearizable()
@@ -344,7 +344,7 @@ class SqlDiskSpaceTest {
         return volumes;
     }
 
-    private static void create(Datastore store, String database) throws Exception {
+    private static void create(MemberStore store, String database) throws Exception {
         Polling.await(
                 "the database " + database,
                 () -> store.databases()
@@ -355,7 +355,7 @@ class SqlDiskSpaceTest {
     }
 
     /** Inserts rows until one is rejected for lack of space, and returns that error. */
-    private static Throwable fill(Datastore store, String database) {
+    private static Throwable fill(MemberStore store, String database) {
         for (int i = 0; i < WRITES_MAX; i++) {
             try {
                 execute(store, database, INSERT);
@@ -367,7 +367,7 @@ class SqlDiskSpaceTest {
         throw new AssertionError("no write was rejected");
     }
 
-    private static void awaitAccepted(Datastore store, String database, String sql) {
+    private static void awaitAccepted(MemberStore store, String database, String sql) {
         Polling.await("space for " + sql, () -> {
             try {
                 execute(store, database, sql);
@@ -379,14 +379,14 @@ class SqlDiskSpaceTest {
         });
     }
 
-    private static void execute(Datastore store, String database, String sql) throws SQLException {
+    private static void execute(MemberStore store, String database, String sql) throws SQLException {
         try (Connection connection = store.databases().dataSource(database).getConnection();
                 Statement statement = connection.createStatement()) {
             statement.execute(sql);
         }
     }
 
-    private static void putMegabyte(Datastore store) throws Exception {
+    private static void putMegabyte(MemberStore store) throws Exception {
         for (int i = 0; i < 10; i++) {
             LoopbackCluster.put(store, "key-" + i, "x".repeat(100_000));
         }

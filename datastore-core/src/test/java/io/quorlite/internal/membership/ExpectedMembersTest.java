@@ -2,12 +2,12 @@ package io.quorlite.internal.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorlite.datastore.internal.replication.MemberChange;
 import io.quorlite.internal.raft.memory.MemoryGroup;
 import io.quorlite.internal.raft.memory.MemoryReplication;
 import io.quorlite.members.ExpectedMember;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.replication.Member;
-import io.quorlite.replication.MemberChange;
 import io.quorlite.replication.MemberProgress;
 import io.quorlite.replication.PeerAddress;
 import io.quorlite.system.SystemTxn;

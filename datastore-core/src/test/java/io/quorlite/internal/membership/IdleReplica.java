@@ -1,9 +1,9 @@
 package io.quorlite.internal.membership;
 
-import io.quorlite.replication.CommittedEntry;
-import io.quorlite.replication.DatabaseCopy;
+import io.quorlite.datastore.internal.replication.CommittedEntry;
+import io.quorlite.datastore.internal.replication.DatabaseCopy;
+import io.quorlite.datastore.internal.replication.Replica;
 import io.quorlite.replication.Member;
-import io.quorlite.replication.Replica;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -2,15 +2,15 @@ package io.quorlite.internal.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorlite.datastore.internal.Role;
+import io.quorlite.datastore.internal.replication.ProposalListener;
+import io.quorlite.datastore.internal.replication.ReplicationException;
 import io.quorlite.internal.membership.roles.MemberAttributes;
 import io.quorlite.internal.raft.memory.MemoryGroup;
 import io.quorlite.internal.raft.memory.MemoryReplication;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.MemberProgress;
 import io.quorlite.replication.PeerAddress;
-import io.quorlite.replication.ProposalListener;
-import io.quorlite.replication.ReplicationException;
-import io.quorlite.roles.Role;
 import io.quorlite.roles.RoleTargets;
 import io.quorlite.system.SystemTxn;
 import java.util.ArrayDeque;

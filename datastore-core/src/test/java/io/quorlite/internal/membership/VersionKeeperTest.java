@@ -3,9 +3,9 @@ package io.quorlite.internal.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorlite.datastore.internal.VersionView;
 import io.quorlite.internal.raft.memory.MemoryGroup;
 import io.quorlite.internal.raft.memory.MemoryReplication;
-import io.quorlite.members.ClusterVersion;
 import io.quorlite.members.Release;
 import io.quorlite.members.VersionSkewException;
 import io.quorlite.mvcc.Bytes;
@@ -37,21 +37,21 @@ class VersionKeeperTest {
     private final MapRecords records = new MapRecords();
     private final TreeMap<Long, MemoryReplication> running = new TreeMap<>();
     private final TreeMap<Long, VersionKeeper> keepers = new TreeMap<>();
-    private final TreeMap<Long, ClusterVersion> versions = new TreeMap<>();
+    private final TreeMap<Long, VersionView> versions = new TreeMap<>();
     private final Set<Long> founding = new TreeSet<>();
     private long nowMillis;
     private long drawn;
     private boolean hasData = true;
 
     /** Starts a member that runs this release. */
-    private ClusterVersion start(long id) {
+    private VersionView start(long id) {
         return start(id, Release.FLOOR);
     }
 
-    private ClusterVersion start(long id, Release without) {
+    private VersionView start(long id, Release without) {
         MemoryReplication member = older(id);
         StoredVersion stored = new StoredVersion(records, without);
-        ClusterVersion version = stored.view();
+        VersionView version = stored.view();
         versions.put(id, version);
         keepers.put(
                 id,
@@ -84,7 +84,7 @@ class VersionKeeperTest {
         for (long end = nowMillis + time.toMillis(); nowMillis < end; ) {
             nowMillis += VersionKeeper.TICK_MILLIS;
             keepers.values().forEach(VersionKeeper::tick);
-            versions.values().forEach(ClusterVersion::changed);
+            versions.values().forEach(VersionView::changed);
         }
     }
 
@@ -99,7 +99,7 @@ class VersionKeeperTest {
     @Test
     void newClusterGetsCurrentVersionOnceAQuorumReportsIt() {
         founding.addAll(List.of(1L, 2L));
-        ClusterVersion version = start(1);
+        VersionView version = start(1);
         CompletableFuture<Boolean> reached = version.reaches(0, Release.THIS.minor());
         pass(Duration.ofSeconds(60));
         assertThat(version.isAtLeast(0, Release.THIS.minor()))
@@ -120,7 +120,7 @@ class VersionKeeperTest {
     @Test
     void founderThatRespondsButNeverReportsDoesNotBlockTheVersion() {
         founding.addAll(List.of(1L, 2L));
-        ClusterVersion version = start(1);
+        VersionView version = start(1);
         start(2);
         older(3);
 
@@ -133,7 +133,7 @@ class VersionKeeperTest {
     @Test
     void newClusterWithMemberOfPreviousReleaseStartsAtThatRelease() {
         founding.addAll(List.of(1L, 2L));
-        ClusterVersion version = start(1);
+        VersionView version = start(1);
         start(2);
         older(3);
         pass(Duration.ofSeconds(1));
@@ -151,7 +151,7 @@ class VersionKeeperTest {
     @Test
     void soleFounderRecordsItsVersionEvenAsFollower() {
         hasData = false;
-        ClusterVersion other = start(1);
+        VersionView other = start(1);
         start(2);
         founding.add(3L);
         start(3, Release.THIS);
@@ -165,7 +165,7 @@ class VersionKeeperTest {
     @Test
     void leaderRaisesAnOldVersionToTheFloorWithoutALostMember() {
         records.commit(SystemTxn.put("version/cluster", Bytes.utf8("0.3"))).join();
-        ClusterVersion version = start(1);
+        VersionView version = start(1);
         start(2);
         assertThat(version.current()).isEqualTo(Release.FLOOR);
         assertThat(keeper(2).isBelowFloor()).isTrue();
@@ -178,7 +178,7 @@ class VersionKeeperTest {
 
     @Test
     void raisesVersionOnlyIfAllMembersCurrentlyRunThisRelease() {
-        ClusterVersion version = start(1);
+        VersionView version = start(1);
         List<Release> heard = new ArrayList<>();
         version.listen(() -> heard.add(version.current()));
         start(2);
@@ -234,7 +234,7 @@ class VersionKeeperTest {
 
     @Test
     void reachesCompletesAsSoonAsRecordHasVersion() {
-        ClusterVersion version = start(1);
+        VersionView version = start(1);
         records.commit(SystemTxn.put("version/cluster", Bytes.utf8(Release.THIS.toString())))
                 .join();
 
@@ -265,7 +265,7 @@ class VersionKeeperTest {
         Release next = new Release(Release.THIS.major(), Release.THIS.minor() + 1);
         records.commit(SystemTxn.put("version/cluster", Bytes.utf8(next.toString())))
                 .join();
-        assertThatThrownBy(() -> new ClusterVersion(records, Release.FLOOR).require())
+        assertThatThrownBy(() -> new VersionView(records, Release.FLOOR).require())
                 .isInstanceOf(VersionSkewException.class);
     }
 

@@ -5,9 +5,9 @@ import static io.quorlite.datastore.LoopbackCluster.put;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.ReadLevel;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
 import io.quorlite.mvcc.Op;
@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Tests that application code fails only its own watch or call, even if it throws a checked exception, as Kotlin can.
  */
 class ApplicationFailureTest {
-    private Datastore store;
+    private MemberStore store;
 
     static List<Throwable> failures() {
         return List.of(
@@ -43,12 +43,12 @@ class ApplicationFailureTest {
 
     @BeforeEach
     void open(@TempDir Path directory) throws IOException {
-        store = Datastore.open(DatastoreConfig.inDirectory(directory));
+        store = MemberStore.open(DatastoreConfig.inDirectory(directory));
     }
 
     @AfterEach
     void requireRunning() throws Exception {
-        try (Datastore running = store) {
+        try (MemberStore running = store) {
             put(running, "after", "1");
             assertThat(running.terminated()).isNotDone();
         }

@@ -2,7 +2,7 @@ package io.quorlite.internal.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.counts.PeerCounts;
+import io.quorlite.datastore.internal.PeerCounts;
 import io.quorlite.internal.metrics.Histogram;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -1,9 +1,9 @@
 package io.quorlite.internal.raft;
 
+import io.quorlite.datastore.internal.replication.MemberChange;
 import io.quorlite.internal.raft.log.Disk;
 import io.quorlite.internal.raft.transport.FaultyNetwork;
 import io.quorlite.replication.Member;
-import io.quorlite.replication.MemberChange;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

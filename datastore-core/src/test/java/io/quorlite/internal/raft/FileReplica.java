@@ -1,16 +1,16 @@
 package io.quorlite.internal.raft;
 
+import io.quorlite.datastore.internal.replication.CommittedEntry;
+import io.quorlite.datastore.internal.replication.DatabaseCopy;
+import io.quorlite.datastore.internal.replication.ProposalListener;
+import io.quorlite.datastore.internal.replication.Replica;
+import io.quorlite.datastore.internal.replication.Replication;
+import io.quorlite.datastore.internal.replication.ReplicationException;
 import io.quorlite.internal.raft.snapshot.LiveSnapshot;
 import io.quorlite.internal.raft.snapshot.LiveSnapshots;
 import io.quorlite.internal.raft.snapshot.SnapshotBytes;
-import io.quorlite.replication.CommittedEntry;
-import io.quorlite.replication.DatabaseCopy;
 import io.quorlite.replication.Member;
-import io.quorlite.replication.ProposalListener;
 import io.quorlite.replication.RemovedFromClusterException;
-import io.quorlite.replication.Replica;
-import io.quorlite.replication.Replication;
-import io.quorlite.replication.ReplicationException;
 import io.quorlite.testing.SafetyVerdict;
 import java.io.DataInputStream;
 import java.io.EOFException;

@@ -1,11 +1,11 @@
 package io.quorlite.internal.raft;
 
+import io.quorlite.datastore.internal.replication.Replication;
 import io.quorlite.internal.raft.log.Disk;
 import io.quorlite.internal.raft.log.DiskFile;
 import io.quorlite.internal.raft.state.RaftConfig;
 import io.quorlite.internal.raft.transport.FaultyNetwork;
 import io.quorlite.internal.raft.transport.FaultyTransport;
-import io.quorlite.replication.Replication;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;

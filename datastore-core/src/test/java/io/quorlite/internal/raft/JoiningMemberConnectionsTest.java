@@ -2,13 +2,13 @@ package io.quorlite.internal.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorlite.datastore.internal.replication.MemberChange;
 import io.quorlite.internal.raft.log.Disk;
 import io.quorlite.internal.raft.membership.MemberRegistry;
 import io.quorlite.internal.raft.membership.MembershipState;
 import io.quorlite.internal.raft.transport.AddressBook;
 import io.quorlite.internal.raft.transport.PeerTransport;
 import io.quorlite.replication.Member;
-import io.quorlite.replication.MemberChange;
 import io.quorlite.replication.PeerAddress;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.Polling;

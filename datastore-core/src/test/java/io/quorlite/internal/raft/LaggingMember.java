@@ -1,7 +1,7 @@
 package io.quorlite.internal.raft;
 
-import io.quorlite.replication.MemberChange;
-import io.quorlite.replication.ReplicationException;
+import io.quorlite.datastore.internal.replication.MemberChange;
+import io.quorlite.datastore.internal.replication.ReplicationException;
 import io.quorlite.testing.Polling;
 import java.io.IOException;
 import java.util.concurrent.ExecutionException;

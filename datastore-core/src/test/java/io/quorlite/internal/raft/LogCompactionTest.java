@@ -2,9 +2,9 @@ package io.quorlite.internal.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorlite.datastore.internal.replication.MemberChange;
 import io.quorlite.internal.raft.snapshot.SnapshotRecord;
 import io.quorlite.replication.Member;
-import io.quorlite.replication.MemberChange;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.Polling;
 import io.quorlite.testing.RealTime;

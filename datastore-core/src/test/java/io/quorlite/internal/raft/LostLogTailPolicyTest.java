@@ -3,6 +3,7 @@ package io.quorlite.internal.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorlite.datastore.internal.replication.CommittedEntry;
 import io.quorlite.internal.raft.jraft.PeerIds;
 import io.quorlite.internal.raft.log.LogOptions;
 import io.quorlite.internal.raft.log.SegmentedLogStorage;
@@ -12,7 +13,6 @@ import io.quorlite.internal.raft.transport.AddressBook;
 import io.quorlite.internal.raft.transport.MemberIds;
 import io.quorlite.internal.raft.transport.PeerTransport;
 import io.quorlite.internal.raft.transport.PeerTransportConfig;
-import io.quorlite.replication.CommittedEntry;
 import io.quorlite.replication.CorruptLogException;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.PeerAddress;

@@ -3,9 +3,9 @@ package io.quorlite.internal.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorlite.datastore.internal.replication.MemberChange;
+import io.quorlite.datastore.internal.replication.ReplicationException;
 import io.quorlite.replication.Member;
-import io.quorlite.replication.MemberChange;
-import io.quorlite.replication.ReplicationException;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.Polling;
 import io.quorlite.testing.RealTime;

@@ -2,10 +2,10 @@ package io.quorlite.internal.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorlite.datastore.internal.replication.MemberChange;
 import io.quorlite.internal.raft.log.Disk;
 import io.quorlite.internal.raft.transport.PeerTransport;
 import io.quorlite.replication.Member;
-import io.quorlite.replication.MemberChange;
 import io.quorlite.replication.ReplicationStatus.Role;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.Polling;

@@ -2,6 +2,8 @@ package io.quorlite.internal.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorlite.datastore.internal.replication.MemberChange;
+import io.quorlite.datastore.internal.replication.ReplicationException.Kind;
 import io.quorlite.internal.raft.jraft.PeerIds;
 import io.quorlite.internal.raft.log.Disk;
 import io.quorlite.internal.raft.state.PeerResponse;
@@ -13,8 +15,6 @@ import io.quorlite.internal.raft.transport.PeerTransport;
 import io.quorlite.internal.raft.transport.PeerTransportConfig;
 import io.quorlite.internal.raft.transport.ReplyListener;
 import io.quorlite.replication.Member;
-import io.quorlite.replication.MemberChange;
-import io.quorlite.replication.ReplicationException.Kind;
 import io.quorlite.sofajraft.Node;
 import io.quorlite.sofajraft.util.timer.Timer;
 import io.quorlite.sofajraft.util.timer.TimerTask;

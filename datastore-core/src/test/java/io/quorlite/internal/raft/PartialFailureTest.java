@@ -2,12 +2,12 @@ package io.quorlite.internal.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorlite.datastore.internal.replication.Impairment.Kind;
 import io.quorlite.internal.membership.roles.Candidacy;
 import io.quorlite.internal.membership.roles.Candidacy.Rank;
 import io.quorlite.internal.membership.roles.Fitness;
 import io.quorlite.internal.raft.jraft.PeerIds;
 import io.quorlite.internal.raft.transport.FaultyNetwork;
-import io.quorlite.replication.Impairment.Kind;
 import io.quorlite.replication.Member;
 import io.quorlite.sofajraft.Node;
 import io.quorlite.sofajraft.Status;

@@ -3,14 +3,14 @@ package io.quorlite.internal.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorlite.datastore.internal.replication.MemberChange;
+import io.quorlite.datastore.internal.replication.ReplicationException;
 import io.quorlite.internal.raft.snapshot.SnapshotStagingFile;
 import io.quorlite.internal.raft.state.RaftConfig;
 import io.quorlite.internal.raft.transport.PeerTransport;
 import io.quorlite.replication.CorruptLogException;
 import io.quorlite.replication.Member;
-import io.quorlite.replication.MemberChange;
 import io.quorlite.replication.PeerAddress;
-import io.quorlite.replication.ReplicationException;
 import io.quorlite.replication.ReplicationStatus;
 import io.quorlite.testing.Polling;
 import io.quorlite.testing.RealTime;

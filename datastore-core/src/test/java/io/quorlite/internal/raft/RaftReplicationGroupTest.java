@@ -3,11 +3,11 @@ package io.quorlite.internal.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorlite.datastore.internal.replication.MemberChange;
+import io.quorlite.datastore.internal.replication.Replication;
+import io.quorlite.datastore.internal.replication.ReplicationException;
 import io.quorlite.replication.Member;
-import io.quorlite.replication.MemberChange;
 import io.quorlite.replication.RemovedFromClusterException;
-import io.quorlite.replication.Replication;
-import io.quorlite.replication.ReplicationException;
 import io.quorlite.replication.ReplicationStatus;
 import io.quorlite.sofajraft.util.ThreadPoolsFactory;
 import io.quorlite.testing.Full;

@@ -2,6 +2,8 @@ package io.quorlite.internal.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorlite.datastore.internal.replication.ReplicationException;
+import io.quorlite.datastore.internal.replication.ReplicationException.Kind;
 import io.quorlite.internal.raft.jraft.EngineNode;
 import io.quorlite.internal.raft.jraft.PeerIds;
 import io.quorlite.internal.raft.membership.AppliedHistory;
@@ -11,8 +13,6 @@ import io.quorlite.internal.raft.transport.AddressBook;
 import io.quorlite.internal.raft.transport.PeerTransport;
 import io.quorlite.internal.raft.transport.PeerTransportConfig;
 import io.quorlite.replication.PeerAddress;
-import io.quorlite.replication.ReplicationException;
-import io.quorlite.replication.ReplicationException.Kind;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
 import java.nio.ByteBuffer;

@@ -2,11 +2,11 @@ package io.quorlite.internal.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorlite.datastore.internal.replication.MemberChange;
 import io.quorlite.internal.raft.log.Disk;
 import io.quorlite.internal.raft.log.SyncSkippingDisk;
 import io.quorlite.internal.raft.membership.Membership;
 import io.quorlite.replication.Member;
-import io.quorlite.replication.MemberChange;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.Polling;
 import io.quorlite.testing.RealTime;

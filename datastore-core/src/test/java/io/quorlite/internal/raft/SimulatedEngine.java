@@ -1,17 +1,17 @@
 package io.quorlite.internal.raft;
 
+import io.quorlite.datastore.internal.replication.CommittedEntry;
+import io.quorlite.datastore.internal.replication.DatabaseCopy;
+import io.quorlite.datastore.internal.replication.ProposalListener;
+import io.quorlite.datastore.internal.replication.Replica;
+import io.quorlite.datastore.internal.replication.ReplicationException;
 import io.quorlite.internal.raft.SimulationHistory.Outcome;
 import io.quorlite.internal.raft.log.Disk;
 import io.quorlite.internal.raft.log.SimulatedDisk;
 import io.quorlite.internal.raft.state.RaftConfig;
 import io.quorlite.internal.raft.transport.FaultyNetwork;
 import io.quorlite.internal.raft.transport.FaultyTransport;
-import io.quorlite.replication.CommittedEntry;
-import io.quorlite.replication.DatabaseCopy;
 import io.quorlite.replication.Member;
-import io.quorlite.replication.ProposalListener;
-import io.quorlite.replication.Replica;
-import io.quorlite.replication.ReplicationException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.quorlite.internal.raft;
 
-import io.quorlite.replication.CommittedEntry;
-import io.quorlite.replication.DatabaseCopy;
+import io.quorlite.datastore.internal.replication.CommittedEntry;
+import io.quorlite.datastore.internal.replication.DatabaseCopy;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;

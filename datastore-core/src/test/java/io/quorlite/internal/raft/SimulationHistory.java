@@ -1,6 +1,6 @@
 package io.quorlite.internal.raft;
 
-import io.quorlite.replication.CommittedEntry;
+import io.quorlite.datastore.internal.replication.CommittedEntry;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;

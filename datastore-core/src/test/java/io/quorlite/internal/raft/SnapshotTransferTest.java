@@ -2,6 +2,7 @@ package io.quorlite.internal.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorlite.datastore.internal.replication.MemberChange;
 import io.quorlite.internal.raft.log.Disk;
 import io.quorlite.internal.raft.membership.MemberRegistry;
 import io.quorlite.internal.raft.membership.MembershipState;
@@ -9,7 +10,6 @@ import io.quorlite.internal.raft.transport.FaultyNetwork;
 import io.quorlite.internal.raft.transport.FaultyTransport;
 import io.quorlite.internal.raft.transport.MemberIds;
 import io.quorlite.replication.Member;
-import io.quorlite.replication.MemberChange;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.Polling;
 import io.quorlite.testing.RealTime;

@@ -2,10 +2,10 @@ package io.quorlite.internal.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorlite.datastore.internal.replication.MemberChange;
 import io.quorlite.internal.raft.jraft.PeerIds;
 import io.quorlite.internal.raft.membership.MembershipState;
 import io.quorlite.replication.Member;
-import io.quorlite.replication.MemberChange;
 import io.quorlite.replication.RemovedFromClusterException;
 import io.quorlite.sofajraft.Status;
 import io.quorlite.sofajraft.entity.PeerId;

@@ -3,10 +3,10 @@ package io.quorlite.internal.salvage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.datastore.FailureKinds;
 import io.quorlite.datastore.ReadLevel;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.storage.sqlite.CorruptRowException;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.Compare;
@@ -48,7 +48,7 @@ class CorruptValueTest {
     @BeforeEach
     void write() throws IOException {
         directory = parent.resolve("node");
-        try (Datastore store = SampleDirectory.open(directory)) {
+        try (MemberStore store = SampleDirectory.open(directory)) {
             store.put(Op.Put.of(KEY, VALUE)).join();
             store.put(Op.Put.of(OTHER, OTHER)).join();
         }
@@ -63,19 +63,19 @@ class CorruptValueTest {
         Files.copy(parent.resolve("intact.db"), database(), StandardCopyOption.REPLACE_EXISTING);
     }
 
-    private Datastore openCorrupt() throws IOException {
+    private MemberStore openCorrupt() throws IOException {
         FileDamage.replace(database(), "original", "XXXXXXXX");
         return SampleDirectory.open(directory);
     }
 
-    private static List<KeyValue> read(Datastore store, KeyRange range) {
+    private static List<KeyValue> read(MemberStore store, KeyRange range) {
         return store.range(Op.Range.of(range), ReadLevel.LINEARIZABLE).join().kvs();
     }
 
     @Test
     void failsOnlyRequestsThatNeedTheValueAndReplaysAlikeOnAnIntactDatabase() throws Exception {
         List<KeyValue> served;
-        try (Datastore store = openCorrupt()) {
+        try (MemberStore store = openCorrupt()) {
             Txn staleUpdate = new Txn(
                     List.of(Compare.modRevision(KEY, 1)), List.of(PUT), List.of(Op.Range.of(KeyRange.single(KEY))));
             for (Txn txn : List.of(
@@ -94,14 +94,14 @@ class CorruptValueTest {
         }
 
         rollBackDatabase();
-        try (Datastore store = SampleDirectory.open(directory)) {
+        try (MemberStore store = SampleDirectory.open(directory)) {
             assertThat(read(store, KeyRange.all())).isEqualTo(served);
         }
     }
 
     @Test
     void writesKeepTheirOrderWhileAValueIsVerified() throws Exception {
-        try (Datastore store = SampleDirectory.open(directory)) {
+        try (MemberStore store = SampleDirectory.open(directory)) {
             List<CompletableFuture<TxnResult>> writes = IntStream.range(0, 200)
                     .mapToObj(i -> store.txn(i % 7 == 0 ? SWAP : Txn.of(PUT), ReadLevel.LINEARIZABLE))
                     .toList();
@@ -111,12 +111,12 @@ class CorruptValueTest {
 
     @Test
     void loggedComparisonOfTheValueStopsTheNodeUntilItIsSalvaged() throws Exception {
-        try (Datastore store = SampleDirectory.open(directory)) {
+        try (MemberStore store = SampleDirectory.open(directory)) {
             store.txn(SWAP, ReadLevel.LINEARIZABLE).join();
         }
         rollBackDatabase();
         assertThatThrownBy(() -> {
-                    try (Datastore store = openCorrupt()) {
+                    try (MemberStore store = openCorrupt()) {
                         store.terminated().getNow(null);
                     }
                 })
@@ -124,7 +124,7 @@ class CorruptValueTest {
 
         assertThat(new Salvage(directory).into(parent.resolve("new"), 42).isEmpty())
                 .isTrue();
-        try (Datastore store = SampleDirectory.open(parent.resolve("new"))) {
+        try (MemberStore store = SampleDirectory.open(parent.resolve("new"))) {
             assertThat(read(store, KeyRange.all())).extracting(KeyValue::value).containsExactly(VALUE, PUT.value());
         }
     }

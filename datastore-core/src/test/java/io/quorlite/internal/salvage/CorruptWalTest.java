@@ -3,9 +3,9 @@ package io.quorlite.internal.salvage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreAccess;
 import io.quorlite.datastore.ReadLevel;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.command.CommandCodec;
 import io.quorlite.internal.command.PageChunk;
 import io.quorlite.internal.command.Proposal;
@@ -61,7 +61,7 @@ class CorruptWalTest {
     void write() throws IOException, SQLException {
         Path running = parent.resolve("running");
         killed = parent.resolve("killed");
-        try (Datastore store = SampleDirectory.open(running)) {
+        try (MemberStore store = SampleDirectory.open(running)) {
             store.databases().create("shop").join();
             SampleDirectory.sql(store, "shop", "CREATE TABLE orders (text)");
             record(store, "test/password", "old");
@@ -70,7 +70,7 @@ class CorruptWalTest {
             }
         }
         Directories.copy(running, parent.resolve("empty"));
-        try (Datastore store = SampleDirectory.open(running);
+        try (MemberStore store = SampleDirectory.open(running);
                 Connection reader = DriverManager.getConnection("jdbc:sqlite:" + running.resolve("db/quorlite.db"));
                 Statement statement = reader.createStatement();
                 ResultSet open = statement.executeQuery("SELECT * FROM sqlite_schema")) {
@@ -90,7 +90,7 @@ class CorruptWalTest {
     @Test
     void salvageAfterStartCorrectsFlippedBitInSqlFrame() throws IOException, SQLException {
         FileDamage.replace(killed.resolve("db/sql/1.db-wal"), "original", "nriginal");
-        try (Datastore store = SampleDirectory.open(killed)) {
+        try (MemberStore store = SampleDirectory.open(killed)) {
             assertThatThrownBy(() -> rows(store)).hasMessageContaining("recover salvage");
         }
         assertThat(killed.resolve("db/sql/1.db.damaged-frames")).exists();
@@ -98,7 +98,7 @@ class CorruptWalTest {
         assertThat(new Salvage(killed).into(parent.resolve("new"), 42).databases())
                 .isEmpty();
 
-        try (Datastore store = SampleDirectory.open(parent.resolve("new"))) {
+        try (MemberStore store = SampleDirectory.open(parent.resolve("new"))) {
             assertThat(rows(store)).hasSize(1 + LATER.size()).startsWith(LARGE);
         }
     }
@@ -132,14 +132,14 @@ class CorruptWalTest {
     @Test
     void salvageIgnoresTheWalOfAnAbandonedHistory() throws IOException, SQLException {
         Path node = parent.resolve("empty");
-        try (Datastore store = SampleDirectory.open(node)) {
+        try (MemberStore store = SampleDirectory.open(node)) {
             SampleDirectory.sql(store, "shop", "INSERT INTO orders VALUES ('current')");
         }
         Files.copy(killed.resolve("db/sql/1.db-wal"), node.resolve("db/sql/1.db.damaged-frames"));
 
         assertThat(new Salvage(node).into(parent.resolve("new"), 42).isEmpty()).isTrue();
 
-        try (Datastore store = SampleDirectory.open(parent.resolve("new"))) {
+        try (MemberStore store = SampleDirectory.open(parent.resolve("new"))) {
             assertThat(rows(store)).containsExactly("current");
         }
     }
@@ -152,7 +152,7 @@ class CorruptWalTest {
         FileDamage.replace(killed.resolve("db/sql/1.db-wal"), "original", "nriginal");
         Files.copy(killed.resolve("db/sql/1.db-wal"), node.resolve("db/sql").resolve(wal));
         forceSingle(node);
-        try (Datastore store = SampleDirectory.open(node)) {
+        try (MemberStore store = SampleDirectory.open(node)) {
             for (int i = 0; i <= LATER.size(); i++) {
                 SampleDirectory.sql(store, "shop", "INSERT INTO orders VALUES ('current')");
             }
@@ -162,7 +162,7 @@ class CorruptWalTest {
         assertThat(new Salvage(node).into(parent.resolve("new"), 42).databases())
                 .isEmpty();
 
-        try (Datastore store = SampleDirectory.open(parent.resolve("new"))) {
+        try (MemberStore store = SampleDirectory.open(parent.resolve("new"))) {
             assertThat(rows(store)).containsOnly("current");
         }
     }
@@ -171,7 +171,7 @@ class CorruptWalTest {
     void forcedRecoveryRetiresTheKeptWalsOfDatabasesThatTheLogContinues() throws IOException, SQLException {
         Path node = parent.resolve("empty");
         byte[] lagging = Files.readAllBytes(node.resolve("db/sql/1.db"));
-        try (Datastore store = SampleDirectory.open(node)) {
+        try (MemberStore store = SampleDirectory.open(node)) {
             SampleDirectory.sql(store, "shop", "INSERT INTO orders VALUES ('current')");
         }
         Files.write(node.resolve("db/sql/1.db"), lagging);
@@ -186,7 +186,7 @@ class CorruptWalTest {
             assertThat(node.resolve(file + ".damaged-frames")).doesNotExist();
             assertThat(node.resolve(file + ".damaged-frames-old")).exists();
         }
-        try (Datastore store = SampleDirectory.open(node)) {
+        try (MemberStore store = SampleDirectory.open(node)) {
             assertThat(rows(store)).containsExactly("current");
         }
     }
@@ -200,7 +200,7 @@ class CorruptWalTest {
         assertThat(new Salvage(killed).into(parent.resolve("new"), 42).databases())
                 .isEmpty();
 
-        try (Datastore store = SampleDirectory.open(parent.resolve("new"))) {
+        try (MemberStore store = SampleDirectory.open(parent.resolve("new"))) {
             assertThat(rows(store)).hasSize(1 + LATER.size()).startsWith(LARGE);
         }
     }
@@ -236,7 +236,7 @@ class CorruptWalTest {
 
         Losses losses = new Salvage(killed).into(parent.resolve("new"), 42);
 
-        try (Datastore store = SampleDirectory.open(parent.resolve("new"))) {
+        try (MemberStore store = SampleDirectory.open(parent.resolve("new"))) {
             assertThat(store.system().list("test/"))
                     .extracting(SystemRecord::value)
                     .containsExactly(Bytes.utf8("new"));
@@ -247,7 +247,7 @@ class CorruptWalTest {
     @Test
     void salvageIgnoresOutdatedWals() throws IOException, SQLException {
         Path node = parent.resolve("running");
-        try (Datastore store = SampleDirectory.open(node)) {
+        try (MemberStore store = SampleDirectory.open(node)) {
             store.delete(new Op.DeleteRange(KeyRange.single(CORRUPT), false)).join();
             store.put(Op.Put.of(LATER.get(0), Bytes.utf8("the newest value"))).join();
             SampleDirectory.sql(store, "shop", "DELETE FROM orders WHERE text != 'later'");
@@ -261,24 +261,24 @@ class CorruptWalTest {
 
         assertThat(losses.keys()).containsOnlyKeys(LATER.get(0));
         assertThat(keysIn(parent.resolve("new"))).isEqualTo(LATER.subList(1, LATER.size()));
-        try (Datastore store = SampleDirectory.open(parent.resolve("new"))) {
+        try (MemberStore store = SampleDirectory.open(parent.resolve("new"))) {
             assertThat(rows(store)).hasSize(LATER.size()).containsOnly("later");
         }
     }
 
-    private static List<String> rows(Datastore store) throws SQLException {
+    private static List<String> rows(MemberStore store) throws SQLException {
         return SampleDirectory.sql(store, "shop", "SELECT text FROM orders ORDER BY rowid");
     }
 
     private static List<Bytes> keysIn(Path directory) throws IOException {
-        try (Datastore store = SampleDirectory.open(directory)) {
+        try (MemberStore store = SampleDirectory.open(directory)) {
             return store.range(Op.Range.of(KeyRange.all()), ReadLevel.LINEARIZABLE).join().kvs().stream()
                     .map(KeyValue::key)
                     .toList();
         }
     }
 
-    private static void record(Datastore store, String name, String value) {
+    private static void record(MemberStore store, String name, String value) {
         assertThat(store.system().commit(SystemTxn.put(name, Bytes.utf8(value))).join())
                 .isTrue();
     }

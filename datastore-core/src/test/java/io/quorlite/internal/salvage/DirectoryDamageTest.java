@@ -2,9 +2,9 @@ package io.quorlite.internal.salvage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.datastore.ReadLevel;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.storage.directory.RestoreRevision;
 import io.quorlite.internal.storage.files.DataFile;
 import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
@@ -171,7 +171,7 @@ class DirectoryDamageTest {
     /** Returns false if the node reports corruption. Fails on a wrong result, and on any other error. */
     private static boolean serves(Path directory, SampleDirectory sample, String what, boolean restarted)
             throws Exception {
-        try (Datastore store = SampleDirectory.open(directory)) {
+        try (MemberStore store = SampleDirectory.open(directory)) {
             assertThat(keys(store).equals(sample.keys)).as("all keys; " + what).isTrue();
             for (String name : SampleDirectory.DATABASES) {
                 assertThat(rows(store, name).equals(sample.rows.get(name)))
@@ -207,7 +207,7 @@ class DirectoryDamageTest {
         Path target = directory.resolve("salvaged");
         Losses losses = new Salvage(directory).into(target, 42);
         String what = damage + "; " + losses;
-        try (Datastore store = SampleDirectory.open(target)) {
+        try (MemberStore store = SampleDirectory.open(target)) {
             assertThat(store.status().compactRevision()).isGreaterThan(RestoreRevision.REVISIONS_SKIPPED);
             Map<Bytes, KeyValue> found = keys(store);
             found.values()
@@ -250,19 +250,19 @@ class DirectoryDamageTest {
         return losses;
     }
 
-    private static void write(Datastore store) throws SQLException {
+    private static void write(MemberStore store) throws SQLException {
         store.put(Op.Put.of(Bytes.utf8("later"), Bytes.EMPTY)).join();
         for (String name : store.databases().names()) {
             SampleDirectory.sql(store, name, "CREATE TABLE later (text)");
         }
     }
 
-    private static Map<Bytes, KeyValue> keys(Datastore store) {
+    private static Map<Bytes, KeyValue> keys(MemberStore store) {
         return store.range(Op.Range.of(KeyRange.all()), ReadLevel.LINEARIZABLE).join().kvs().stream()
                 .collect(Collectors.toMap(KeyValue::key, kv -> kv));
     }
 
-    private static List<String> rows(Datastore store, String name) throws SQLException {
+    private static List<String> rows(MemberStore store, String name) throws SQLException {
         return SampleDirectory.sql(store, name, "SELECT text FROM orders ORDER BY rowid");
     }
 }

@@ -1,9 +1,9 @@
 package io.quorlite.internal.salvage;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreAccess;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.ReadLevel;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.Compare;
 import io.quorlite.mvcc.KeyRange;
@@ -46,7 +46,7 @@ final class SampleDirectory {
         killed = parent.resolve("killed-" + seed);
         stopped = parent.resolve("stopped-" + seed);
         Random random = new Random(seed);
-        try (Datastore store = open(stopped)) {
+        try (MemberStore store = open(stopped)) {
             for (String name : DATABASES) {
                 store.databases().create(name).join();
                 sql(store, name, "CREATE TABLE orders (text)");
@@ -55,7 +55,7 @@ final class SampleDirectory {
             store.grantLease(7, 3600).join();
             write(store, random, large ? 700 : 150, large ? 70_000 : 20_000);
         }
-        try (Datastore store = open(stopped)) {
+        try (MemberStore store = open(stopped)) {
             store.compact(large ? 40 : store.revision() - 20, true).join();
             write(store, random, 150, 20_000);
             store.range(Op.Range.of(KeyRange.all()), ReadLevel.LINEARIZABLE)
@@ -67,7 +67,7 @@ final class SampleDirectory {
         }
     }
 
-    private void write(Datastore store, Random random, int count, int valueBytesMax) throws SQLException {
+    private void write(MemberStore store, Random random, int count, int valueBytesMax) throws SQLException {
         for (int i = 1; i <= count; i++) {
             Bytes key = Bytes.utf8("/key/" + random.nextInt(120));
             Bytes value = Bytes.utf8(
@@ -97,8 +97,8 @@ final class SampleDirectory {
         }
     }
 
-    static Datastore open(Path directory) throws IOException {
-        Datastore store = Datastore.open(DatastoreConfig.builder(directory)
+    static MemberStore open(Path directory) throws IOException {
+        MemberStore store = MemberStore.open(DatastoreConfig.builder(directory)
                 .logSegmentBytes(512 << 10)
                 .logTailEntries(5)
                 .build());
@@ -111,7 +111,7 @@ final class SampleDirectory {
         return store;
     }
 
-    static List<String> sql(Datastore store, String database, String sql) throws SQLException {
+    static List<String> sql(MemberStore store, String database, String sql) throws SQLException {
         List<String> found = new ArrayList<>();
         try (Connection connection = store.databases().dataSource(database).getConnection();
                 Statement statement = connection.createStatement()) {

@@ -1,8 +1,8 @@
 package io.quorlite.internal.simulation;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.ReadLevel;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.backup.BackupFiles;
 import io.quorlite.internal.backup.EtcdSnapshot;
 import io.quorlite.mvcc.Bytes;
@@ -28,7 +28,7 @@ record SimulatedBackup(Bytes content, List<KeyValue> keys) {
     static SimulatedBackup create(Path folder, boolean viaEtcd) throws IOException {
         Path file = folder.resolve("backup.db");
         List<KeyValue> keys;
-        try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(folder.resolve("source")))) {
+        try (MemberStore store = MemberStore.open(DatastoreConfig.inDirectory(folder.resolve("source")))) {
             for (String key : List.of("k0", "k2", "k0", "k4")) {
                 store.put(Op.Put.of(Bytes.utf8(key), Bytes.utf8("restored"))).join();
             }

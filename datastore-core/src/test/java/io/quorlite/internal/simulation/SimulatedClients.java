@@ -1,9 +1,9 @@
 package io.quorlite.internal.simulation;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.datastore.DatastoreException.Kind;
 import io.quorlite.datastore.ReadLevel;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.command.Command;
 import io.quorlite.internal.failure.ExceptionMapper;
 import io.quorlite.internal.simulation.SimulatedCall.Request;
@@ -207,7 +207,7 @@ final class SimulatedClients {
         return result instanceof RangeResult range ? range.revision() : 0;
     }
 
-    private CompletableFuture<?> make(Datastore store, Request request) {
+    private CompletableFuture<?> make(MemberStore store, Request request) {
         if (request instanceof Request.Write write) {
             if (write.command() instanceof Command.Write txn) {
                 return store.txn(txn.txn(), ReadLevel.LINEARIZABLE);

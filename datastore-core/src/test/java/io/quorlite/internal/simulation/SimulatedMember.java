@@ -1,15 +1,15 @@
 package io.quorlite.internal.simulation;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreAccess;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.Disks;
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.datastore.internal.replication.Replica;
 import io.quorlite.internal.concurrent.NodeThreads;
 import io.quorlite.internal.memory.HeapLimits;
 import io.quorlite.internal.node.MemberEnvironment;
 import io.quorlite.internal.raft.memory.MemoryReplication;
 import io.quorlite.replication.Member;
-import io.quorlite.replication.Replica;
 import io.quorlite.roles.RoleTargets;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -43,7 +43,7 @@ final class SimulatedMember {
     private final PowerLossSqlFiles sqlFiles;
     private final Map<String, HeapLimits> heaps = new TreeMap<>();
     private @Nullable SimulatedExecutor sql;
-    private @Nullable Datastore store;
+    private @Nullable MemberStore store;
     private @Nullable SimulatedReplica replica;
     private @Nullable SimulatedReplication replication;
     private boolean paused;
@@ -107,7 +107,7 @@ final class SimulatedMember {
         return isReachable() ? 0 : simulation.nowNanos() - quietSinceNanos;
     }
 
-    Datastore store() {
+    MemberStore store() {
         return Objects.requireNonNull(store, name() + " does not run");
     }
 
@@ -148,7 +148,7 @@ final class SimulatedMember {
         heaps.put(processRun(), heap);
         MemberEnvironment surroundings =
                 Disks.unlimited(clock, simulation.random()::nextLong, this::threads, cluster.stores(), heap);
-        Datastore opened = DatastoreAccess.open(config.build(), (settings, identity, data) -> network, surroundings);
+        MemberStore opened = DatastoreAccess.open(config.build(), (settings, identity, data) -> network, surroundings);
         store = opened;
         long applied = DatastoreAccess.node(opened).state().position().appliedIndex();
         simulation.trace(() -> name() + " starts at " + applied);

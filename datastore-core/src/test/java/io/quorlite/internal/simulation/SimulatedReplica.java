@@ -1,12 +1,12 @@
 package io.quorlite.internal.simulation;
 
 import io.quorlite.datastore.DatastoreAccess;
+import io.quorlite.datastore.internal.replication.CommittedEntry;
+import io.quorlite.datastore.internal.replication.DatabaseCopy;
+import io.quorlite.datastore.internal.replication.Replica;
 import io.quorlite.internal.command.CommandCodec;
 import io.quorlite.internal.command.RestoreStep;
-import io.quorlite.replication.CommittedEntry;
-import io.quorlite.replication.DatabaseCopy;
 import io.quorlite.replication.Member;
-import io.quorlite.replication.Replica;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.quorlite.internal.simulation;
 
-import io.quorlite.datastore.Databases;
 import io.quorlite.datastore.DatastoreAccess;
+import io.quorlite.datastore.internal.MemberDatabases;
 import io.quorlite.internal.sql.storage.SqlDatabase;
 import io.quorlite.internal.sql.write.SteppedWrite;
 import io.quorlite.internal.sql.write.SteppedWrite.End;
@@ -54,7 +54,7 @@ final class SimulatedSqlClients {
 
     private void write(SimulatedMember member) {
         String name = simulation.pick(NAMES);
-        Databases databases = member.store().databases();
+        MemberDatabases databases = member.store().databases();
         SqlDatabase database = DatastoreAccess.database(member.store(), name);
         if (!member.store().version().isAtLeast(0, Release.THIS.minor())) {
             return;
@@ -116,7 +116,7 @@ final class SimulatedSqlClients {
 
     private static TreeMap<Long, List<String>> rows(SimulatedMember member, List<String> breaches) {
         TreeMap<Long, List<String>> rows = new TreeMap<>();
-        Databases databases = member.store().databases();
+        MemberDatabases databases = member.store().databases();
         for (String name : databases.names()) {
             @Nullable SqlDatabase database = DatastoreAccess.database(member.store(), name);
             if (database == null || database.needsSnapshot()) {

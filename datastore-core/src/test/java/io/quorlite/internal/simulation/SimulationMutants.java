@@ -1,12 +1,12 @@
 package io.quorlite.internal.simulation;
 
+import io.quorlite.datastore.internal.replication.ProposalListener;
+import io.quorlite.datastore.internal.replication.ReplicationException;
 import io.quorlite.internal.kvstore.HistoryBatch;
 import io.quorlite.internal.kvstore.Store;
 import io.quorlite.internal.mvcc.KeySpace;
 import io.quorlite.internal.raft.memory.MemoryReplication;
 import io.quorlite.mvcc.KeyValue;
-import io.quorlite.replication.ProposalListener;
-import io.quorlite.replication.ReplicationException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;

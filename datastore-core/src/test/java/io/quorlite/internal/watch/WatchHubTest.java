@@ -4,6 +4,7 @@ import static io.quorlite.internal.watch.WatchScript.assertTranscript;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorlite.datastore.internal.WatchStats;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyEvent;
 import io.quorlite.mvcc.KeyRange;
@@ -11,7 +12,6 @@ import io.quorlite.mvcc.KeyValue;
 import io.quorlite.watch.WatchEvent;
 import io.quorlite.watch.WatchMessage;
 import io.quorlite.watch.WatchRequest;
-import io.quorlite.watch.WatchStats;
 import io.quorlite.watch.WatchStream;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.quorlite.internal.watch;
 
+import io.quorlite.datastore.internal.WatchStats;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
 import io.quorlite.watch.WatchRequest;
-import io.quorlite.watch.WatchStats;
 import io.quorlite.watch.WatchStream;
 import java.util.ArrayList;
 import java.util.List;

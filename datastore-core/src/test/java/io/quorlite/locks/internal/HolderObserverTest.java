@@ -2,10 +2,10 @@ package io.quorlite.locks.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.auth.Caller;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
-import io.quorlite.datastore.StoreClient;
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.datastore.internal.StoreClient;
+import io.quorlite.datastore.internal.auth.Caller;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.Op;
 import java.nio.file.Path;
@@ -27,7 +27,7 @@ class HolderObserverTest {
     /** The holder leaves and the history is compacted while no call to {@code next} is pending. */
     @Test
     void findsNextHolderAfterCompaction() throws Exception {
-        try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(folder))) {
+        try (MemberStore store = MemberStore.open(DatastoreConfig.inDirectory(folder))) {
             StoreClient client = store.client(Caller.NOBODY);
             WaitQueue line = new WaitQueue(client, Bytes.utf8("line"));
             QueueEntry first = line.enter(0, Bytes.EMPTY).get().entry();

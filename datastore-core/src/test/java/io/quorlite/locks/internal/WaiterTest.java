@@ -2,10 +2,10 @@ package io.quorlite.locks.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.auth.Caller;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
-import io.quorlite.datastore.StoreClient;
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.datastore.internal.StoreClient;
+import io.quorlite.datastore.internal.auth.Caller;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
@@ -31,14 +31,14 @@ class WaiterTest {
     Path folder;
 
     private final BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
-    private Datastore store;
+    private MemberStore store;
     private WaitQueue queue;
     private QueueEntry before;
     private Waiter waiter;
 
     @BeforeEach
     void waitBehindAnother() throws Exception {
-        store = Datastore.open(DatastoreConfig.inDirectory(folder));
+        store = MemberStore.open(DatastoreConfig.inDirectory(folder));
         StoreClient client = store.client(Caller.NOBODY);
         queue = new WaitQueue(client, Bytes.utf8("line"));
         before = queue.enter(0, Bytes.EMPTY).get().entry();

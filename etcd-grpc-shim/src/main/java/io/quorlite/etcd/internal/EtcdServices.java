@@ -4,10 +4,10 @@ import io.grpc.BindableService;
 import io.grpc.Status;
 import io.grpc.protobuf.services.ProtoReflectionService;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreStatus;
-import io.quorlite.etcd.AccessConfig;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.etcd.EtcdServerConfig;
+import io.quorlite.etcd.internal.auth.AccessConfig;
 import io.quorlite.etcd.internal.auth.AuthInterceptor;
 import io.quorlite.etcd.internal.auth.CallerTokens;
 import io.quorlite.etcd.internal.auth.PasswordLogin;
@@ -31,7 +31,6 @@ import io.quorlite.etcd.internal.service.MaintenanceService;
 import io.quorlite.etcd.internal.service.RequestLimits;
 import io.quorlite.etcd.internal.service.WatchService;
 import io.quorlite.etcd.internal.usage.RequestUsage;
-import io.quorlite.server.CallCounts;
 import io.quorlite.server.internal.access.AccessTable;
 import io.quorlite.server.internal.access.CallerRole;
 import io.quorlite.server.internal.access.OperationGroup;
@@ -41,13 +40,14 @@ import io.quorlite.server.internal.grpc.ReplicationView;
 import io.quorlite.server.internal.http.HttpPostMethod;
 import io.quorlite.server.internal.http.HttpService;
 import io.quorlite.server.internal.http.ServiceFamily;
+import io.quorlite.server.internal.metrics.CallCounts;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * The etcd API of a {@link Datastore}, as plugged into the gRPC server: the gRPC services, the HTTP health and metrics
- * endpoints, and the mapping of exceptions to gRPC statuses.
+ * The etcd API of a {@link MemberStore}, as plugged into the gRPC server: the gRPC services, the HTTP health and
+ * metrics endpoints, and the mapping of exceptions to gRPC statuses.
  */
 public final class EtcdServices implements ServiceFamily {
     private final RequestUsage usage = new RequestUsage(System::nanoTime);
@@ -68,20 +68,20 @@ public final class EtcdServices implements ServiceFamily {
      * @param watchBytesMax the limit of queued events over all watch clients, in bytes
      */
     public EtcdServices(
-            Datastore store,
+            MemberStore store,
             EtcdServerConfig config,
-            CallerTokens tokens,
+            ServerHostSettings host,
             ReplicationView replication,
             ResponseMemoryLimiter responseMemory,
             CallCounts calls,
-            long watchBytesMax,
-            int learnersMax) {
+            long watchBytesMax) {
         DatastoreStatus status = store.status();
         NodeIdentity identity =
                 new NodeIdentity(status.clusterId(), status.replication().memberId(), replication::term);
         RequestLimits limits = new RequestLimits(config.requestBytesMax());
         ProtoMapper mapper = new ProtoMapper(identity, responseMemory);
-        AccessConfig access = config.access();
+        AccessConfig access = host.access();
+        CallerTokens tokens = access.tokens().tokens(store.logins());
 
         AuthInterceptor authInterceptor = new AuthInterceptor(store, access, tokens);
         Passwords passwords = new Passwords(access.bcryptCost());
@@ -103,7 +103,7 @@ public final class EtcdServices implements ServiceFamily {
                                 new KvService(authInterceptor, mapper, limits, responseMemory, requests)::definition),
                         new LazyService("etcdserverpb.Watch", watches),
                         new LazyService("etcdserverpb.Lease", new LeaseService(store, authInterceptor, mapper)),
-                        new LazyService("etcdserverpb.Cluster", new ClusterService(store, mapper, learnersMax)),
+                        new LazyService("etcdserverpb.Cluster", new ClusterService(store, mapper, host.learnersMax())),
                         new LazyService("etcdserverpb.Maintenance", maintenance),
                         new LazyService("etcdserverpb.Auth", auth),
                         new LazyService("v3lockpb.Lock", locks),

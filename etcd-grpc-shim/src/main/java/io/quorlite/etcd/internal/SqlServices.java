@@ -1,8 +1,8 @@
 package io.quorlite.etcd.internal;
 
 import io.grpc.BindableService;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreException;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.etcd.internal.auth.AuthInterceptor;
 import io.quorlite.etcd.internal.auth.CallerTokens;
 import io.quorlite.etcd.internal.auth.HranaAuthenticator;
@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 final class SqlServices {
     private record Hrana(HranaService service, HranaAuthenticator authenticator, HranaMetrics metrics) {}
 
-    private record StoreChanges(Datastore store) implements ChangeEvents.Source {
+    private record StoreChanges(MemberStore store) implements ChangeEvents.Source {
         @Override
         public CompletableFuture<Void> listen(
                 String database,
@@ -56,7 +56,7 @@ final class SqlServices {
         }
     }
 
-    private final Datastore store;
+    private final MemberStore store;
     private final AuthInterceptor auth;
     private final CallerTokens tokens;
     private final RequestUsage usage;
@@ -64,7 +64,7 @@ final class SqlServices {
     private final SessionService sessions;
     private volatile @Nullable Hrana hrana;
 
-    SqlServices(Datastore store, AuthInterceptor auth, CallerTokens tokens, RequestUsage usage) {
+    SqlServices(MemberStore store, AuthInterceptor auth, CallerTokens tokens, RequestUsage usage) {
         this.usage = usage;
         this.store = store;
         this.auth = auth;

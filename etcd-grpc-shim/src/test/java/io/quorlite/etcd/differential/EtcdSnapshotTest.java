@@ -8,13 +8,14 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.quorlite.backup.Backup;
 import io.quorlite.backup.RestoreOptions;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.ReadLevel;
-import io.quorlite.etcd.AccessConfig;
-import io.quorlite.etcd.EtcdServer;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.etcd.EtcdServerConfig;
-import io.quorlite.etcd.TokenSettings;
+import io.quorlite.etcd.internal.ServerHostSettings;
+import io.quorlite.etcd.internal.auth.AccessConfig;
+import io.quorlite.etcd.internal.auth.TokenSettings;
+import io.quorlite.etcd.internal.host.RunningServer;
 import io.quorlite.etcd.proto.auth.Permission;
 import io.quorlite.etcd.proto.rpc.AlarmRequest;
 import io.quorlite.etcd.proto.rpc.AuthEnableRequest;
@@ -40,6 +41,7 @@ import io.quorlite.mvcc.Op;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -99,8 +101,8 @@ class EtcdSnapshotTest {
     void etcdRestoresSnapshotThatEtcdctlSavedFromQuorlite() throws Exception {
         Path saved = folder.resolve("ours.db");
         List<String> ours;
-        try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(folder.resolve("ours")));
-                EtcdServer server = EtcdServer.start(
+        try (MemberStore store = MemberStore.open(DatastoreConfig.inDirectory(folder.resolve("ours")));
+                RunningServer server = RunningServer.start(
                         store, EtcdServerConfig.builder().listen("127.0.0.1", 0).build());
                 Peer peer = new Peer("quorlite", server.port())) {
             peer.awaitReady(30);
@@ -122,8 +124,8 @@ class EtcdSnapshotTest {
     void usersSurviveMigrationToEtcdAndBack() throws Exception {
         Path saved = folder.resolve("with users.db");
         Path back = folder.resolve("with users, by etcd.db");
-        try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(folder.resolve("with users")));
-                EtcdServer server = EtcdServer.start(store, config());
+        try (MemberStore store = MemberStore.open(DatastoreConfig.inDirectory(folder.resolve("with users")));
+                RunningServer server = serve(store);
                 Peer peer = new Peer("quorlite", server.port())) {
             peer.awaitReady(30);
             addUsers(peer);
@@ -147,20 +149,21 @@ class EtcdSnapshotTest {
                     back.toString());
         }
         DatastoreConfig again = DatastoreConfig.inDirectory(folder.resolve("users again"));
-        Datastore.restore(back, again);
-        try (Datastore store = Datastore.open(again);
-                EtcdServer server = EtcdServer.start(store, config());
+        MemberStore.restore(back, again);
+        try (MemberStore store = MemberStore.open(again);
+                RunningServer server = serve(store);
                 Peer peer = new Peer("quorlite again", server.port())) {
             store.checkLinearizable().get(30, TimeUnit.SECONDS);
             checkUsers(peer);
         }
     }
 
-    private static EtcdServerConfig config() {
-        return EtcdServerConfig.builder()
-                .listen("127.0.0.1", 0)
-                .access(new AccessConfig(TokenSettings.SIMPLE, 4, AccessConfig::commonName, false))
-                .build();
+    private static RunningServer serve(MemberStore store) throws IOException {
+        return RunningServer.start(
+                store.direct(),
+                EtcdServerConfig.builder().listen("127.0.0.1", 0).build(),
+                ServerHostSettings.DEFAULT.withAccess(
+                        new AccessConfig(TokenSettings.SIMPLE, 4, AccessConfig::commonName, false)));
     }
 
     private static void addUsers(Peer peer) {
@@ -293,19 +296,19 @@ class EtcdSnapshotTest {
         }
 
         DatastoreConfig fresh = DatastoreConfig.inDirectory(folder.resolve("bumped"));
-        Datastore.restore(snapshot, fresh, 0, bump);
-        try (Datastore store = Datastore.open(fresh)) {
+        MemberStore.restore(snapshot, fresh, 0, bump);
+        try (MemberStore store = MemberStore.open(fresh)) {
             assertThat(boundaryFacts(store)).as("a new cluster").isEqualTo(expected);
         }
-        try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(folder.resolve("running")))) {
+        try (MemberStore store = MemberStore.open(DatastoreConfig.inDirectory(folder.resolve("running")))) {
             store.checkLinearizable().get(30, TimeUnit.SECONDS);
             store.restoreCluster(snapshot, new RestoreOptions(true, false, bump, false), bytes -> {});
             assertThat(boundaryFacts(store)).as("a running cluster").isEqualTo(expected);
         }
     }
 
-    private static List<String> boundaryFacts(Datastore store) throws Exception {
-        try (EtcdServer server = EtcdServer.start(store, config());
+    private static List<String> boundaryFacts(MemberStore store) throws Exception {
+        try (RunningServer server = serve(store);
                 Peer peer = new Peer("quorlite", server.port())) {
             peer.awaitReady(30);
             return boundaryFacts(peer);
@@ -343,9 +346,9 @@ class EtcdSnapshotTest {
     @Test
     void restoresKeysAndLeasesFromEtcdSnapshot() throws Exception {
         DatastoreConfig config = DatastoreConfig.builder(folder.resolve("node")).build();
-        Datastore.restore(snapshot, config);
+        MemberStore.restore(snapshot, config);
 
-        try (Datastore store = Datastore.open(config)) {
+        try (MemberStore store = MemberStore.open(config)) {
             List<KeyValue> keys = store.range(Op.Range.of(KeyRange.all()), ReadLevel.LINEARIZABLE)
                     .join()
                     .kvs();

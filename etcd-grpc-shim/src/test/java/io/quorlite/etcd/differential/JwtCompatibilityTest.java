@@ -4,12 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.ByteString;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
-import io.quorlite.etcd.AccessConfig;
-import io.quorlite.etcd.EtcdServer;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.etcd.EtcdServerConfig;
-import io.quorlite.etcd.TokenSettings;
+import io.quorlite.etcd.internal.ServerHostSettings;
+import io.quorlite.etcd.internal.auth.AccessConfig;
+import io.quorlite.etcd.internal.auth.TokenSettings;
+import io.quorlite.etcd.internal.host.RunningServer;
 import io.quorlite.etcd.proto.rpc.AuthEnableRequest;
 import io.quorlite.etcd.proto.rpc.AuthRoleAddRequest;
 import io.quorlite.etcd.proto.rpc.AuthUserAddRequest;
@@ -22,6 +23,7 @@ import io.quorlite.testing.JdkSensitive;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
 import io.quorlite.testing.TestKeys;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
@@ -51,8 +53,8 @@ class JwtCompatibilityTest {
                                 "--auth-token=" + setting)
                         .get(0);
                 Peer there = new Peer("etcd", etcd.port());
-                Datastore store = Datastore.open(config);
-                EtcdServer server = EtcdServer.start(store, config(setting));
+                MemberStore store = MemberStore.open(config);
+                RunningServer server = serve(store, setting);
                 Peer here = new Peer("quorlite", server.port())) {
             here.awaitReady(30);
             for (Peer peer : List.of(there, here)) {
@@ -90,11 +92,12 @@ class JwtCompatibilityTest {
                         + "\n-----END PRIVATE KEY-----\n");
     }
 
-    private static EtcdServerConfig config(String setting) {
-        return EtcdServerConfig.builder()
-                .listen("127.0.0.1", 0)
-                .access(new AccessConfig(TokenSettings.parse(setting), 4, AccessConfig::commonName, false))
-                .build();
+    private static RunningServer serve(MemberStore store, String setting) throws IOException {
+        return RunningServer.start(
+                store.direct(),
+                EtcdServerConfig.builder().listen("127.0.0.1", 0).build(),
+                ServerHostSettings.DEFAULT.withAccess(
+                        new AccessConfig(TokenSettings.parse(setting), 4, AccessConfig::commonName, false)));
     }
 
     private static void enable(Peer peer) {

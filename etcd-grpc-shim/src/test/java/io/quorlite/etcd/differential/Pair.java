@@ -3,13 +3,14 @@ package io.quorlite.etcd.differential;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.ReadLevel;
-import io.quorlite.etcd.AccessConfig;
-import io.quorlite.etcd.EtcdServer;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.etcd.EtcdServerConfig;
-import io.quorlite.etcd.TokenSettings;
+import io.quorlite.etcd.internal.ServerHostSettings;
+import io.quorlite.etcd.internal.auth.AccessConfig;
+import io.quorlite.etcd.internal.auth.TokenSettings;
+import io.quorlite.etcd.internal.host.RunningServer;
 import io.quorlite.etcd.proto.rpc.CompactionRequest;
 import io.quorlite.etcd.proto.rpc.DeleteRangeRequest;
 import io.quorlite.etcd.proto.rpc.LeaseGrantRequest;
@@ -43,8 +44,8 @@ final class Pair implements AutoCloseable {
     private static final ByteString EVERYTHING = ByteString.copyFrom(new byte[] {0});
 
     private final RealEtcd realEtcd;
-    private final Datastore store;
-    private final EtcdServer server;
+    private final MemberStore store;
+    private final RunningServer server;
     private final Peer etcd;
     private final Peer ours;
     private final ExecutorService other = Executors.newSingleThreadExecutor();
@@ -68,15 +69,14 @@ final class Pair implements AutoCloseable {
     Pair(Path folder, String... settings) throws IOException, InterruptedException {
         realEtcd = RealEtcd.start(folder.resolve("etcd"), settings);
         int port = FreePorts.drawOne();
-        store = Datastore.open(DatastoreConfig.builder(folder.resolve("quorlite"))
+        store = MemberStore.open(DatastoreConfig.builder(folder.resolve("quorlite"))
                 .clientUrls(List.of("http://127.0.0.1:" + port))
                 .build());
-        server = EtcdServer.start(
-                store,
-                EtcdServerConfig.builder()
-                        .listen("127.0.0.1", port)
-                        .access(new AccessConfig(TokenSettings.SIMPLE, 4, AccessConfig::commonName, false))
-                        .build());
+        server = RunningServer.start(
+                store.direct(),
+                EtcdServerConfig.builder().listen("127.0.0.1", port).build(),
+                ServerHostSettings.DEFAULT.withAccess(
+                        new AccessConfig(TokenSettings.SIMPLE, 4, AccessConfig::commonName, false)));
         etcd = new Peer("etcd", realEtcd.port());
         ours = new Peer("quorlite", server.port());
         ours.awaitReady(30);

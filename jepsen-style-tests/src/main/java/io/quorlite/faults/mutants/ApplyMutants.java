@@ -4,11 +4,11 @@ import static net.bytebuddy.matcher.ElementMatchers.isConstructor;
 import static net.bytebuddy.matcher.ElementMatchers.named;
 import static net.bytebuddy.matcher.ElementMatchers.takesArguments;
 
+import io.quorlite.datastore.internal.replication.CommittedEntry;
+import io.quorlite.datastore.internal.replication.ProposalListener;
+import io.quorlite.datastore.internal.replication.ReplicationException;
 import io.quorlite.mvcc.Compare;
 import io.quorlite.mvcc.OpResult;
-import io.quorlite.replication.CommittedEntry;
-import io.quorlite.replication.ProposalListener;
-import io.quorlite.replication.ReplicationException;
 import java.util.List;
 import net.bytebuddy.asm.Advice;
 

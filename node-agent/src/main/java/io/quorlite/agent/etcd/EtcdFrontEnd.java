@@ -25,14 +25,14 @@ import io.quorlite.agent.etcd.takeover.EtcdSetup;
 import io.quorlite.agent.etcd.takeover.Placeholder;
 import io.quorlite.agent.etcd.takeover.Takeover;
 import io.quorlite.agent.etcd.tls.FileTls;
-import io.quorlite.auth.Caller;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
-import io.quorlite.etcd.AccessConfig;
-import io.quorlite.etcd.EtcdServer;
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.datastore.internal.auth.Caller;
 import io.quorlite.etcd.EtcdServerConfig;
-import io.quorlite.etcd.TokenSettings;
 import io.quorlite.etcd.internal.ServerHostSettings;
+import io.quorlite.etcd.internal.auth.AccessConfig;
+import io.quorlite.etcd.internal.auth.TokenSettings;
+import io.quorlite.etcd.internal.host.RunningServer;
 import io.quorlite.etcd.internal.service.PeerUrls;
 import io.quorlite.internal.node.HostSettings;
 import io.quorlite.internal.storage.directory.DirectoryLock;
@@ -227,11 +227,11 @@ final class EtcdFrontEnd implements FrontEnd {
     }
 
     @Override
-    public Datastore openStore(DatastoreConfig.Builder config) throws IOException {
+    public MemberStore openStore(DatastoreConfig.Builder config) throws IOException {
         EtcdPeerPort peers = listeners.peers();
         Objects.requireNonNull(bootstrap).configure(config);
         FileTls dialing = peers.usesTls() ? null : TlsOptions.PEER.loadForDialing(flags, folder.root());
-        Datastore store = Datastore.open(config.clientUrls(clientUrls).build(), host);
+        MemberStore store = MemberStore.open(config.clientUrls(clientUrls).build(), host);
         PeerUrls urls = new PeerUrls(store);
         peers.followSchemes(urls::usesTls, dialing);
         if (peers.usesTls()) {
@@ -291,8 +291,8 @@ final class EtcdFrontEnd implements FrontEnd {
     }
 
     @Override
-    public EtcdServer startServer(
-            Datastore store, EtcdServerConfig.Builder config, Supplier<CompletableFuture<String>> nodeMetrics)
+    public RunningServer startServer(
+            MemberStore store, EtcdServerConfig.Builder config, Supplier<CompletableFuture<String>> nodeMetrics)
             throws IOException, InterruptedException {
         if (keeper != null && isFirstStart()) {
             keeper.awaitMajority(Replicas.MAX);
@@ -301,10 +301,10 @@ final class EtcdFrontEnd implements FrontEnd {
             probes.close();
         }
         listeners.deleteStaleSockets();
-        return EtcdServer.start(
+        return RunningServer.start(
                 store,
-                config.access(access).concurrentStreamsMax(streamsMax).build(),
-                serverHost.withHostMetrics(nodeMetrics));
+                config.concurrentStreamsMax(streamsMax).build(),
+                serverHost.withHostMetrics(nodeMetrics).withAccess(access));
     }
 
     @Override
@@ -371,7 +371,7 @@ final class EtcdFrontEnd implements FrontEnd {
     }
 
     @Override
-    public void ready(Datastore store) throws InterruptedException {
+    public void ready(MemberStore store) throws InterruptedException {
         Optional<Member> self = self(store);
         while (self.isEmpty() || !isListedInFull(store, self.get())) {
             if (store.terminated().isDone()) {
@@ -391,13 +391,13 @@ final class EtcdFrontEnd implements FrontEnd {
         }
     }
 
-    private static Optional<Member> self(Datastore store) {
+    private static Optional<Member> self(MemberStore store) {
         long id = store.status().replication().memberId();
         return store.members().stream().filter(member -> member.id() == id).findFirst();
     }
 
     /** Returns whether the other members list this member with its name, client URLs and final role. */
-    private boolean isListedInFull(Datastore store, Member self) {
+    private boolean isListedInFull(MemberStore store, Member self) {
         boolean promoted = bootstrap == null || !bootstrap.joinsAsVoter() || !self.learner();
         return promoted && (store.members().size() == 1 || listeners.peers().isAnnounced());
     }
@@ -407,7 +407,7 @@ final class EtcdFrontEnd implements FrontEnd {
      * placeholder peer address, which is safe to change only in a single-node cluster. Later, as in etcd, only
      * {@code member update} changes the peer URLs.
      */
-    private void reconcilePeerUrls(Datastore store, Member self)
+    private void reconcilePeerUrls(MemberStore store, Member self)
             throws IOException, ExecutionException, InterruptedException {
         List<EtcdUrl> urls = flags.urls(INITIAL_ADVERTISE_PEER_URLS);
         PeerAddress address = urls.get(0).address();

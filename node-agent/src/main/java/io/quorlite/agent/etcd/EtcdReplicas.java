@@ -11,9 +11,9 @@ import io.quorlite.agent.etcd.flags.FlagValues;
 import io.quorlite.agent.etcd.peer.EtcdPeerPort;
 import io.quorlite.agent.etcd.peer.PeerRoutes;
 import io.quorlite.agent.etcd.peer.PeerServer;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.MemberOrders;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.members.ExpectedMember;
 import io.quorlite.node.internal.cluster.replicas.ClusterListing;
 import io.quorlite.node.internal.cluster.replicas.JoinResponse;
@@ -121,7 +121,7 @@ record EtcdReplicas(EtcdPeerPort port) implements ReplicaPeers {
         }
     }
 
-    ReplicaKeeper keep(Replicas replicas, Datastore store) {
+    ReplicaKeeper keep(Replicas replicas, MemberStore store) {
         ReplicaKeeper keeper = ReplicaKeeper.start(replicas, store, this, (name, address) -> {
             ExpectedMember added = MemberOrders.newcomer(address, false);
             ReplicaKeeper.require(store.memberOrders().add(added), "adding " + address);

@@ -2,7 +2,7 @@ package io.quorlite.agent.node;
 
 import io.quorlite.agent.host.service.InstalledService;
 import io.quorlite.agent.observe.logging.AgentLogging;
-import io.quorlite.datastore.Datastore;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.internal.storage.files.FileModes;
 import io.quorlite.internal.support.DaemonThreads;
@@ -32,7 +32,7 @@ record AgentHosting(NodeSettings settings, boolean remembersMemory) implements H
     }
 
     @Override
-    public void opened(Datastore store) throws IOException {
+    public void opened(MemberStore store) throws IOException {
         DataFolder folder = new DataFolder(settings.dataDirectory());
         AgentLogging.setOrigin(settings.name(), NodeRecord.hex(store.status().clusterId()));
         Files.deleteIfExists(folder.pid());

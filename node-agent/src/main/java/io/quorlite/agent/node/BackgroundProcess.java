@@ -1,6 +1,7 @@
 package io.quorlite.agent.node;
 
 import io.quorlite.agent.observe.logging.JsonLogLayout;
+import io.quorlite.datastore.internal.replication.Impairment;
 import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.internal.support.Suggestion;
 import io.quorlite.node.internal.admin.api.NodeStatus;
@@ -9,7 +10,6 @@ import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.runtime.DirectoryHolder;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ExitCode;
-import io.quorlite.replication.Impairment;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;

@@ -2,8 +2,8 @@ package io.quorlite.agent.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.testing.RealTime;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ForceSingleCommandTest {
     @Test
     void saysThatTheOperatorMustStartTheNode(@TempDir Path folder) throws IOException {
-        Datastore.open(DatastoreConfig.builder(folder).name("n1").build()).close();
+        MemberStore.open(DatastoreConfig.builder(folder).name("n1").build()).close();
         StringWriter output = new StringWriter();
         PrintWriter writer = new PrintWriter(output);
 

@@ -2,8 +2,8 @@ package io.quorlite.agent.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.PeerAddress;
 import io.quorlite.testing.FreePorts;
@@ -29,8 +29,8 @@ class SetAddressesCommandTest {
     private int port;
     private int otherPort;
 
-    private Datastore open(String host, String otherHost) throws IOException {
-        return Datastore.open(DatastoreConfig.builder(folder)
+    private MemberStore open(String host, String otherHost) throws IOException {
+        return MemberStore.open(DatastoreConfig.builder(folder)
                 .name("n1")
                 .peer("n1", new PeerAddress(host, port))
                 .peer("n2", new PeerAddress(otherHost, otherPort))
@@ -62,7 +62,7 @@ class SetAddressesCommandTest {
                 .as(output::toString)
                 .isZero();
 
-        try (Datastore moved = open("127.0.0.2", "127.0.0.3")) {
+        try (MemberStore moved = open("127.0.0.2", "127.0.0.3")) {
             assertThat(moved.members())
                     .extracting(Member::peerAddress)
                     .containsExactlyInAnyOrder(

@@ -2,7 +2,8 @@ package io.quorlite.testkit;
 
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
-import io.quorlite.datastore.HashResult;
+import io.quorlite.datastore.internal.HashResult;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.support.FileTrees;
 import io.quorlite.replication.PeerAddress;
 import io.quorlite.replication.ReplicationStatus;
@@ -224,7 +225,8 @@ public class TestCluster implements AutoCloseable {
     public final void awaitEqual() {
         await("all running members to report the same hash", () -> {
             List<Optional<HashResult>> hashes = running().stream()
-                    .map(one -> one.store().hash(0).handle((hash, failure) -> Optional.ofNullable(hash)))
+                    .map(one ->
+                            MemberStore.of(one.store()).hash(0).handle((hash, failure) -> Optional.ofNullable(hash)))
                     .map(CompletableFuture::join)
                     .distinct()
                     .toList();

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.quorlite.jdbc.session.SessionException;
 import io.quorlite.jdbc.session.internal.DatabaseUrl;
-import io.quorlite.remote.RemoteProvider;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -1,7 +1,7 @@
 package io.quorlite.internal.backup.changes;
 
+import io.quorlite.datastore.internal.replication.CommittedEntry;
 import io.quorlite.internal.raft.CommittedLog;
-import io.quorlite.replication.CommittedEntry;
 import java.util.OptionalLong;
 
 /**

@@ -1,5 +1,6 @@
 package io.quorlite.internal.backup.changes;
 
+import io.quorlite.datastore.internal.replication.CommittedEntry;
 import io.quorlite.internal.backup.changes.ChangeFormat.TimedEntry;
 import io.quorlite.internal.backup.changes.EntryTimes.Time;
 import io.quorlite.internal.command.Proposal;
@@ -9,7 +10,6 @@ import io.quorlite.internal.raft.CommittedLog;
 import io.quorlite.internal.storage.directory.DataDirectory;
 import io.quorlite.internal.storage.directory.MemberIdentity;
 import io.quorlite.internal.storage.sqlite.Throttle;
-import io.quorlite.replication.CommittedEntry;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;

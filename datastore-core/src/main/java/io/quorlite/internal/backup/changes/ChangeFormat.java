@@ -1,7 +1,7 @@
 package io.quorlite.internal.backup.changes;
 
 import io.quorlite.backup.DamagedBackupException;
-import io.quorlite.replication.CommittedEntry;
+import io.quorlite.datastore.internal.replication.CommittedEntry;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.EOFException;

@@ -1,6 +1,7 @@
 package io.quorlite.internal.backup.changes;
 
-import io.quorlite.auth.AuthState;
+import io.quorlite.datastore.internal.auth.AuthState;
+import io.quorlite.datastore.internal.replication.CommittedEntry;
 import io.quorlite.internal.command.Command;
 import io.quorlite.internal.command.CommandCodec;
 import io.quorlite.internal.command.Proposal;
@@ -8,7 +9,6 @@ import io.quorlite.internal.system.DatabaseRecord;
 import io.quorlite.internal.system.PrefixQuota;
 import io.quorlite.internal.system.RecordKind;
 import io.quorlite.internal.system.RecordKind.Carry;
-import io.quorlite.replication.CommittedEntry;
 import java.util.List;
 
 /**

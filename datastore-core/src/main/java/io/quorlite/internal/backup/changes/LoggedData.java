@@ -1,11 +1,11 @@
 package io.quorlite.internal.backup.changes;
 
+import io.quorlite.datastore.internal.replication.CommittedEntry;
 import io.quorlite.internal.backup.EtcdSnapshot;
 import io.quorlite.internal.kv.state.StoreState;
 import io.quorlite.internal.kvstore.SqliteStores;
 import io.quorlite.internal.kvstore.saved.SavedIndex;
 import io.quorlite.internal.storage.directory.StoppedDirectory;
-import io.quorlite.replication.CommittedEntry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,7 @@
 package io.quorlite.internal.backup.changes;
 
 import io.quorlite.backup.DamagedBackupException;
+import io.quorlite.datastore.internal.replication.CommittedEntry;
 import io.quorlite.internal.command.Proposal;
 import io.quorlite.internal.kv.proposal.CommandCost;
 import io.quorlite.internal.kv.state.StoreSnapshots;
@@ -17,7 +18,6 @@ import io.quorlite.internal.statemachine.KvStateMachine;
 import io.quorlite.internal.statemachine.Outcome;
 import io.quorlite.internal.storage.sqlite.DatabaseFiles;
 import io.quorlite.internal.storage.sqlite.Throttle;
-import io.quorlite.replication.CommittedEntry;
 import io.quorlite.system.SystemRecord;
 import java.io.IOException;
 import java.nio.file.Path;

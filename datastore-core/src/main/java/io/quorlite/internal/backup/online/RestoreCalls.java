@@ -1,11 +1,12 @@
 package io.quorlite.internal.backup.online;
 
-import io.quorlite.backup.BackupFacts;
 import io.quorlite.backup.RestoreOptions;
-import io.quorlite.backup.RestorePlan;
-import io.quorlite.backup.StoreContents;
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.datastore.DatastoreException.Kind;
+import io.quorlite.datastore.internal.BackupFacts;
+import io.quorlite.datastore.internal.RestorePlan;
+import io.quorlite.datastore.internal.StoreContents;
+import io.quorlite.datastore.internal.replication.Replication;
 import io.quorlite.internal.auth.AccessState;
 import io.quorlite.internal.auth.AuthBackup;
 import io.quorlite.internal.backup.BackupChunkReader;
@@ -26,7 +27,6 @@ import io.quorlite.internal.storage.directory.RestoreRevision;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
 import io.quorlite.replication.Member;
-import io.quorlite.replication.Replication;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,14 +1,14 @@
 package io.quorlite.internal.integrity.repair;
 
+import io.quorlite.datastore.internal.MemberAlarms;
+import io.quorlite.datastore.internal.replication.Replication;
 import io.quorlite.internal.integrity.HashComparison;
 import io.quorlite.internal.integrity.HashTrail;
 import io.quorlite.internal.integrity.HashVerdict;
 import io.quorlite.internal.integrity.Hashes;
 import io.quorlite.internal.storage.directory.MemberIdentity;
 import io.quorlite.internal.support.Loggers;
-import io.quorlite.members.Alarms;
 import io.quorlite.replication.Member;
-import io.quorlite.replication.Replication;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -34,7 +34,7 @@ public final class HashCheck {
     private static final Logger log = Loggers.getLogger(HashCheck.class);
 
     private final Replication replication;
-    private final Alarms alarms;
+    private final MemberAlarms alarms;
     private final HashTrail trail;
     private final Runnable outvoted;
     private final TreeMap<Long, Hashes> reportedHashes =
@@ -48,7 +48,7 @@ public final class HashCheck {
      * @param outvoted runs when this member is known to have diverged, and not again until its database is replaced;
      *     must not block
      */
-    HashCheck(Replication replication, Alarms alarms, HashTrail trail, Runnable outvoted) {
+    HashCheck(Replication replication, MemberAlarms alarms, HashTrail trail, Runnable outvoted) {
         this.replication = replication;
         this.alarms = alarms;
         this.trail = trail;

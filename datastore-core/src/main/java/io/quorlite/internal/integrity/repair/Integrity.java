@@ -1,5 +1,7 @@
 package io.quorlite.internal.integrity.repair;
 
+import io.quorlite.datastore.internal.MemberAlarms;
+import io.quorlite.datastore.internal.replication.Replication;
 import io.quorlite.internal.concurrent.NodeThreads;
 import io.quorlite.internal.failure.ExceptionMapper;
 import io.quorlite.internal.failure.NodeFailure;
@@ -12,8 +14,6 @@ import io.quorlite.internal.kvstore.table.StorePosition;
 import io.quorlite.internal.storage.directory.DivergedMarker;
 import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
 import io.quorlite.internal.support.Loggers;
-import io.quorlite.members.Alarms;
-import io.quorlite.replication.Replication;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -46,7 +46,7 @@ public final class Integrity implements AutoCloseable {
             StoreSnapshots snapshots,
             AppliedIndex applied,
             Replication replication,
-            Alarms alarms,
+            MemberAlarms alarms,
             CorruptRows corruptRows,
             Rebuild.Service service,
             NodeThreads threads,

@@ -1,6 +1,7 @@
 package io.quorlite.internal.integrity.repair;
 
 import io.quorlite.datastore.DatastoreException;
+import io.quorlite.datastore.internal.replication.Replication;
 import io.quorlite.internal.failure.ExceptionMapper;
 import io.quorlite.internal.integrity.HashVerdict;
 import io.quorlite.internal.kv.read.AppliedIndex;
@@ -10,7 +11,6 @@ import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
 import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.internal.support.Futures;
 import io.quorlite.internal.support.Loggers;
-import io.quorlite.replication.Replication;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;

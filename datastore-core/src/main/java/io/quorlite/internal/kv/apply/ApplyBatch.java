@@ -1,5 +1,6 @@
 package io.quorlite.internal.kv.apply;
 
+import io.quorlite.datastore.internal.replication.CommittedEntry;
 import io.quorlite.internal.command.Command;
 import io.quorlite.internal.command.CommandCodec;
 import io.quorlite.internal.command.Proposal;
@@ -17,7 +18,6 @@ import io.quorlite.internal.watch.PreviousVersions;
 import io.quorlite.internal.watch.WatchHub;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyValue;
-import io.quorlite.replication.CommittedEntry;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;

@@ -1,5 +1,8 @@
 package io.quorlite.internal.kv.failover;
 
+import io.quorlite.datastore.internal.replication.Replication;
+import io.quorlite.datastore.internal.replication.ReplicationException;
+import io.quorlite.datastore.internal.replication.ReplicationException.Kind;
 import io.quorlite.internal.command.Command;
 import io.quorlite.internal.command.CommitReceipt;
 import io.quorlite.internal.command.PageChunk;
@@ -8,9 +11,6 @@ import io.quorlite.internal.sql.common.SqlFailure;
 import io.quorlite.jdbc.session.Condition;
 import io.quorlite.jdbc.session.SessionException;
 import io.quorlite.jdbc.session.internal.remote.RecoveredOutcome;
-import io.quorlite.replication.Replication;
-import io.quorlite.replication.ReplicationException;
-import io.quorlite.replication.ReplicationException.Kind;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;

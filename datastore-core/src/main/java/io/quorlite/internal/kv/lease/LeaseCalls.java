@@ -1,9 +1,9 @@
 package io.quorlite.internal.kv.lease;
 
-import io.quorlite.auth.AuthState;
-import io.quorlite.auth.Caller;
-import io.quorlite.auth.Rights;
 import io.quorlite.datastore.LeaseStatus;
+import io.quorlite.datastore.internal.auth.AuthState;
+import io.quorlite.datastore.internal.auth.Caller;
+import io.quorlite.datastore.internal.auth.Rights;
 import io.quorlite.internal.auth.RequestAuthorizer;
 import io.quorlite.internal.failure.ExceptionMapper;
 import io.quorlite.internal.kv.failover.Failover;

@@ -1,6 +1,7 @@
 package io.quorlite.internal.kv.lease;
 
 import io.quorlite.datastore.LeaseStatus;
+import io.quorlite.datastore.internal.replication.Replication;
 import io.quorlite.internal.command.Command;
 import io.quorlite.internal.kv.proposal.Proposer;
 import io.quorlite.internal.kv.read.AppliedBarriers;
@@ -8,7 +9,6 @@ import io.quorlite.internal.lease.Lease;
 import io.quorlite.internal.lease.LeaseDeadlines;
 import io.quorlite.internal.lease.LeaseTable;
 import io.quorlite.internal.statemachine.Outcome;
-import io.quorlite.replication.Replication;
 import io.quorlite.replication.ReplicationStatus;
 import java.util.List;
 import java.util.Map;

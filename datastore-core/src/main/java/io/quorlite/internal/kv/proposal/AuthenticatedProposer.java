@@ -1,8 +1,8 @@
 package io.quorlite.internal.kv.proposal;
 
-import io.quorlite.auth.AuthException;
-import io.quorlite.auth.AuthState;
-import io.quorlite.auth.Caller;
+import io.quorlite.datastore.internal.auth.AuthException;
+import io.quorlite.datastore.internal.auth.AuthState;
+import io.quorlite.datastore.internal.auth.Caller;
 import io.quorlite.internal.command.Command;
 import io.quorlite.internal.statemachine.Outcome;
 import java.util.concurrent.CompletableFuture;

@@ -1,6 +1,6 @@
 package io.quorlite.internal.kv.proposal;
 
-import io.quorlite.auth.Caller;
+import io.quorlite.datastore.internal.auth.Caller;
 import io.quorlite.internal.command.Command;
 import io.quorlite.internal.command.CommitGroup;
 import io.quorlite.internal.command.CommitReceipt;

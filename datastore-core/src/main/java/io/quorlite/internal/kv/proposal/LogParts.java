@@ -1,12 +1,12 @@
 package io.quorlite.internal.kv.proposal;
 
 import io.quorlite.datastore.DatastoreException;
+import io.quorlite.datastore.internal.replication.Replication;
 import io.quorlite.internal.kv.failover.Failover;
 import io.quorlite.internal.kv.read.AppliedBarriers;
 import io.quorlite.internal.kv.read.AppliedIndex;
 import io.quorlite.internal.kv.read.LeaderRetries;
 import io.quorlite.internal.kvstore.table.StorePosition;
-import io.quorlite.replication.Replication;
 import io.quorlite.replication.ReplicationStatus;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;

@@ -1,6 +1,6 @@
 package io.quorlite.internal.kv.read;
 
-import io.quorlite.replication.Replication;
+import io.quorlite.datastore.internal.replication.Replication;
 import io.quorlite.replication.ReplicationStatus;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;

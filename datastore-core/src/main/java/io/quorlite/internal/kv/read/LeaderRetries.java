@@ -2,8 +2,8 @@ package io.quorlite.internal.kv.read;
 
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.datastore.DatastoreException.Kind;
+import io.quorlite.datastore.internal.replication.ReplicationException;
 import io.quorlite.internal.failure.ExceptionMapper;
-import io.quorlite.replication.ReplicationException;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.Set;

@@ -1,7 +1,7 @@
 package io.quorlite.internal.kv.read;
 
-import io.quorlite.auth.AuthException;
 import io.quorlite.datastore.DatastoreException;
+import io.quorlite.datastore.internal.auth.AuthException;
 import io.quorlite.internal.failure.ExceptionMapper;
 import io.quorlite.internal.mvcc.MvccException;
 import io.quorlite.internal.mvcc.ResultMemory;

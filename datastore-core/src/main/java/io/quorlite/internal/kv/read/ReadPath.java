@@ -1,11 +1,11 @@
 package io.quorlite.internal.kv.read;
 
-import io.quorlite.auth.AuthException;
-import io.quorlite.auth.Caller;
-import io.quorlite.auth.Rights;
 import io.quorlite.datastore.DatastoreException;
-import io.quorlite.datastore.HashResult;
 import io.quorlite.datastore.ReadLevel;
+import io.quorlite.datastore.internal.HashResult;
+import io.quorlite.datastore.internal.auth.AuthException;
+import io.quorlite.datastore.internal.auth.Caller;
+import io.quorlite.datastore.internal.auth.Rights;
 import io.quorlite.internal.auth.RequestAuthorizer;
 import io.quorlite.internal.concurrent.NodeThreads;
 import io.quorlite.internal.failure.ExceptionMapper;

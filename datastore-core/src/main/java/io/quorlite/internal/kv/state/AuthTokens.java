@@ -1,6 +1,6 @@
 package io.quorlite.internal.kv.state;
 
-import io.quorlite.auth.Caller;
+import io.quorlite.datastore.internal.auth.Caller;
 import io.quorlite.internal.statemachine.Outcome;
 import io.quorlite.internal.support.Sha256;
 import io.quorlite.mvcc.Bytes;

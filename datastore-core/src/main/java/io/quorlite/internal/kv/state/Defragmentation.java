@@ -1,8 +1,8 @@
 package io.quorlite.internal.kv.state;
 
-import io.quorlite.counts.Durations;
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.datastore.DefragmentResult;
+import io.quorlite.datastore.internal.Durations;
 import io.quorlite.internal.failure.ExceptionMapper;
 import io.quorlite.internal.kvstore.Store;
 import io.quorlite.internal.metrics.Histogram;

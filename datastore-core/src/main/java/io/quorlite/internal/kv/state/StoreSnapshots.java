@@ -2,6 +2,7 @@ package io.quorlite.internal.kv.state;
 
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.datastore.DatastoreException.Kind;
+import io.quorlite.datastore.internal.replication.Replication.Installation;
 import io.quorlite.internal.kvstore.Store;
 import io.quorlite.internal.kvstore.file.CopiedDatabase;
 import io.quorlite.internal.kvstore.file.PinnedDatabase;
@@ -17,7 +18,6 @@ import io.quorlite.internal.storage.sqlite.PinnedFile;
 import io.quorlite.internal.storage.sqlite.StorageException;
 import io.quorlite.internal.storage.sqlite.Throttle;
 import io.quorlite.internal.system.DatabaseBackup;
-import io.quorlite.replication.Replication.Installation;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package io.quorlite.internal.kv.state;
 
-import io.quorlite.auth.AuthState;
 import io.quorlite.datastore.DatastoreException;
+import io.quorlite.datastore.internal.auth.AuthState;
 import io.quorlite.internal.failure.ExceptionMapper;
 import io.quorlite.internal.kvstore.Store;
 import io.quorlite.internal.kvstore.file.CopiedDatabase;

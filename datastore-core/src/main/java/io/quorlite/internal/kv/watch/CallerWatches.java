@@ -1,9 +1,9 @@
 package io.quorlite.internal.kv.watch;
 
-import io.quorlite.auth.AuthException;
-import io.quorlite.auth.AuthState;
-import io.quorlite.auth.Caller;
-import io.quorlite.auth.Rights;
+import io.quorlite.datastore.internal.auth.AuthException;
+import io.quorlite.datastore.internal.auth.AuthState;
+import io.quorlite.datastore.internal.auth.Caller;
+import io.quorlite.datastore.internal.auth.Rights;
 import io.quorlite.internal.auth.AuthRecords;
 import io.quorlite.internal.auth.NameEscaping;
 import io.quorlite.internal.system.SystemTable;

@@ -1,7 +1,7 @@
 package io.quorlite.internal.kv.write;
 
-import io.quorlite.auth.Caller;
 import io.quorlite.datastore.DatastoreException;
+import io.quorlite.datastore.internal.auth.Caller;
 import io.quorlite.internal.command.Command;
 import io.quorlite.internal.failure.ExceptionMapper;
 import io.quorlite.internal.mvcc.TxnFootprint;

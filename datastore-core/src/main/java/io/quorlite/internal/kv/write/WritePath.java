@@ -1,10 +1,10 @@
 package io.quorlite.internal.kv.write;
 
-import io.quorlite.auth.Caller;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.datastore.DatastoreException.Kind;
 import io.quorlite.datastore.LeaseStatus;
+import io.quorlite.datastore.internal.auth.Caller;
 import io.quorlite.internal.command.Command;
 import io.quorlite.internal.failure.ExceptionMapper;
 import io.quorlite.internal.health.HealthParts;

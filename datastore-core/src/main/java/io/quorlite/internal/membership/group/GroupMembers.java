@@ -1,18 +1,18 @@
 package io.quorlite.internal.membership.group;
 
-import io.quorlite.datastore.ClusterMembers;
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.datastore.DatastoreException.Kind;
+import io.quorlite.datastore.internal.MemberBelongings;
+import io.quorlite.datastore.internal.MembershipControl;
+import io.quorlite.datastore.internal.QuorumGuard;
+import io.quorlite.datastore.internal.replication.MemberChange;
+import io.quorlite.datastore.internal.replication.Replication;
 import io.quorlite.internal.kv.read.LeaderRetries;
 import io.quorlite.internal.membership.FormerMembers;
 import io.quorlite.internal.membership.RoleView;
-import io.quorlite.members.MemberBelongings;
 import io.quorlite.replication.Member;
-import io.quorlite.replication.MemberChange;
 import io.quorlite.replication.MemberProgress;
-import io.quorlite.replication.Replication;
 import io.quorlite.replication.ReplicationStatus;
-import io.quorlite.roles.QuorumGuard;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -20,8 +20,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Implements {@link ClusterMembers} on the Raft group. Thread-safe. */
-final class GroupMembers implements ClusterMembers {
+/** Implements {@link MembershipControl} on the Raft group. Thread-safe. */
+final class GroupMembers implements MembershipControl {
     /**
      * The timeout of a membership change: long enough for a change that takes several Raft steps and first has to wait
      * for another change.

@@ -2,6 +2,7 @@ package io.quorlite.internal.membership.group;
 
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.DatastoreException;
+import io.quorlite.datastore.internal.replication.Replication;
 import io.quorlite.internal.failure.ExceptionMapper;
 import io.quorlite.internal.health.HealthParts;
 import io.quorlite.internal.kv.proposal.SystemCalls;
@@ -13,7 +14,6 @@ import io.quorlite.internal.membership.MemberRecords;
 import io.quorlite.internal.membership.RoleKeeper;
 import io.quorlite.internal.membership.RoleView;
 import io.quorlite.internal.membership.VersionKeeper;
-import io.quorlite.replication.Replication;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.LongSupplier;
 

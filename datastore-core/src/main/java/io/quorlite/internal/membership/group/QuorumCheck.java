@@ -1,8 +1,8 @@
 package io.quorlite.internal.membership.group;
 
 import io.quorlite.datastore.DatastoreException;
+import io.quorlite.datastore.internal.replication.ReplicationException;
 import io.quorlite.internal.kv.read.LeaderRetries;
-import io.quorlite.replication.ReplicationException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;

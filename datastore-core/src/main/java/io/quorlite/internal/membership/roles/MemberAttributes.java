@@ -1,7 +1,7 @@
 package io.quorlite.internal.membership.roles;
 
+import io.quorlite.datastore.internal.Role;
 import io.quorlite.mvcc.Bytes;
-import io.quorlite.roles.Role;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.TreeMap;

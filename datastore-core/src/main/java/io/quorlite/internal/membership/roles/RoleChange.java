@@ -1,6 +1,6 @@
 package io.quorlite.internal.membership.roles;
 
-import io.quorlite.roles.Role;
+import io.quorlite.datastore.internal.Role;
 
 /**
  * A role change that {@link RolePlanner} has chosen. For a joining member, {@code role} may equal the member's current

@@ -1,8 +1,8 @@
 package io.quorlite.internal.membership.roles;
 
+import io.quorlite.datastore.internal.Role;
+import io.quorlite.datastore.internal.RoleMember;
 import io.quorlite.internal.membership.roles.Candidacy.Rank;
-import io.quorlite.roles.Role;
-import io.quorlite.roles.RoleMember;
 import io.quorlite.roles.RoleTargets;
 import java.util.Comparator;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.quorlite.internal.migration.checksum;
 
+import io.quorlite.datastore.internal.replication.Replication;
 import io.quorlite.internal.sql.common.SqlFailure;
 import io.quorlite.internal.sql.pages.PageChecksums;
 import io.quorlite.internal.sql.storage.RestoredReplica;
@@ -12,9 +13,8 @@ import io.quorlite.internal.support.Futures;
 import io.quorlite.internal.support.Loggers;
 import io.quorlite.internal.system.DatabaseBackup;
 import io.quorlite.internal.system.DatabaseRecord;
-import io.quorlite.members.ClusterRecords;
 import io.quorlite.replication.Member;
-import io.quorlite.replication.Replication;
+import io.quorlite.system.ClusterRecords;
 import io.quorlite.system.SystemTxn;
 import java.io.IOException;
 import java.util.HashMap;

@@ -1,8 +1,8 @@
 package io.quorlite.internal.migration.sql;
 
+import io.quorlite.internal.sql.common.CommitGroupTable;
 import io.quorlite.internal.sql.common.ResultHash;
 import io.quorlite.internal.sql.common.SqliteError;
-import io.quorlite.internal.sql.statement.CommitGroupTable;
 import io.quorlite.internal.sql.statement.RowSink;
 import io.quorlite.internal.sql.statement.SqlWriter;
 import io.quorlite.jdbc.session.Column;

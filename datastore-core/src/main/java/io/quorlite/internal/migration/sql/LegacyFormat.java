@@ -2,8 +2,8 @@ package io.quorlite.internal.migration.sql;
 
 import io.quorlite.internal.command.CommitGroup;
 import io.quorlite.internal.sql.common.CommitGroupPosition;
+import io.quorlite.internal.sql.common.CommitGroupTable;
 import io.quorlite.internal.sql.pages.PageStore;
-import io.quorlite.internal.sql.statement.CommitGroupTable;
 import io.quorlite.internal.sql.statement.SqlWriter;
 import io.quorlite.internal.storage.sqlite.DatabaseFiles;
 import io.quorlite.internal.support.Loggers;

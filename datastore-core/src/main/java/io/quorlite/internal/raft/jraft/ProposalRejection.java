@@ -1,7 +1,7 @@
 package io.quorlite.internal.raft.jraft;
 
-import io.quorlite.replication.ReplicationException;
-import io.quorlite.replication.ReplicationException.Kind;
+import io.quorlite.datastore.internal.replication.ReplicationException;
+import io.quorlite.datastore.internal.replication.ReplicationException.Kind;
 import io.quorlite.sofajraft.Status;
 import io.quorlite.sofajraft.error.RaftError;
 import org.jspecify.annotations.Nullable;

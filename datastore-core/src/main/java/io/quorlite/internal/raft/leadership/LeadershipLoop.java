@@ -1,5 +1,8 @@
 package io.quorlite.internal.raft.leadership;
 
+import io.quorlite.datastore.internal.replication.Impairment;
+import io.quorlite.datastore.internal.replication.ReplicationException;
+import io.quorlite.datastore.internal.replication.ReplicationException.Kind;
 import io.quorlite.internal.membership.roles.Candidacy;
 import io.quorlite.internal.membership.roles.Candidacy.Rank;
 import io.quorlite.internal.membership.roles.Fitness;
@@ -16,9 +19,6 @@ import io.quorlite.internal.raft.transport.MemberIds;
 import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.internal.support.Futures;
 import io.quorlite.internal.support.Loggers;
-import io.quorlite.replication.Impairment;
-import io.quorlite.replication.ReplicationException;
-import io.quorlite.replication.ReplicationException.Kind;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -221,7 +221,7 @@ public final class LeadershipLoop {
                 .toList();
     }
 
-    /** Requests a transfer; see {@link io.quorlite.replication.Replication#transferLeadership}. */
+    /** Requests a transfer; see {@link io.quorlite.datastore.internal.replication.Replication#transferLeadership}. */
     public CompletableFuture<Void> request(long memberId) {
         Leadership.View view = parts.leadership().view();
         if (!view.leading() || !parts.leadsIn(view.term())) {

@@ -1,11 +1,11 @@
 package io.quorlite.internal.raft.leadership;
 
+import io.quorlite.datastore.internal.replication.ReplicationException;
+import io.quorlite.datastore.internal.replication.ReplicationException.Kind;
 import io.quorlite.internal.membership.roles.HandoverPlanner.Cause;
 import io.quorlite.internal.raft.jraft.ElectionBackoff;
 import io.quorlite.internal.raft.state.Leadership;
 import io.quorlite.internal.raft.transport.MemberIds;
-import io.quorlite.replication.ReplicationException;
-import io.quorlite.replication.ReplicationException.Kind;
 
 /**
  * One leadership transfer (Raft dissertation, section 3.10). The leader only pauses its proposals, and remains the

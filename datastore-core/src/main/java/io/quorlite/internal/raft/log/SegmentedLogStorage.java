@@ -1,6 +1,6 @@
 package io.quorlite.internal.raft.log;
 
-import io.quorlite.counts.Durations;
+import io.quorlite.datastore.internal.Durations;
 import io.quorlite.internal.metrics.Histogram;
 import io.quorlite.internal.metrics.OperationCounter;
 import io.quorlite.internal.support.DaemonThreads;

@@ -1,5 +1,8 @@
 package io.quorlite.internal.raft.membership;
 
+import io.quorlite.datastore.internal.replication.MemberChange;
+import io.quorlite.datastore.internal.replication.ReplicationException;
+import io.quorlite.datastore.internal.replication.ReplicationException.Kind;
 import io.quorlite.internal.raft.jraft.EngineNode;
 import io.quorlite.internal.raft.jraft.PeerIds;
 import io.quorlite.internal.raft.state.FollowerProgress;
@@ -7,10 +10,7 @@ import io.quorlite.internal.raft.state.Leadership;
 import io.quorlite.internal.raft.transport.MemberIds;
 import io.quorlite.internal.support.Loggers;
 import io.quorlite.replication.Member;
-import io.quorlite.replication.MemberChange;
 import io.quorlite.replication.PeerAddress;
-import io.quorlite.replication.ReplicationException;
-import io.quorlite.replication.ReplicationException.Kind;
 import io.quorlite.sofajraft.Node;
 import io.quorlite.sofajraft.entity.PeerId;
 import java.util.ArrayList;

@@ -1,11 +1,11 @@
 package io.quorlite.internal.raft.membership;
 
+import io.quorlite.datastore.internal.replication.Replica;
 import io.quorlite.internal.raft.jraft.PeerIds;
 import io.quorlite.internal.raft.state.ObservedLogStorage;
 import io.quorlite.internal.raft.state.ObservedLogStorage.LoggedConfiguration;
 import io.quorlite.internal.raft.transport.PeerTransport;
 import io.quorlite.replication.Member;
-import io.quorlite.replication.Replica;
 import io.quorlite.sofajraft.conf.Configuration;
 import io.quorlite.sofajraft.entity.PeerId;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.quorlite.internal.raft.snapshot;
 
-import io.quorlite.replication.DatabaseCopy;
-import io.quorlite.replication.Replica;
+import io.quorlite.datastore.internal.replication.DatabaseCopy;
+import io.quorlite.datastore.internal.replication.Replica;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;

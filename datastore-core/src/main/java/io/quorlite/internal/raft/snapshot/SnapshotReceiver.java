@@ -1,13 +1,13 @@
 package io.quorlite.internal.raft.snapshot;
 
+import io.quorlite.datastore.internal.replication.Replica;
+import io.quorlite.datastore.internal.replication.Replication.Installation;
+import io.quorlite.datastore.internal.replication.ReplicationException;
 import io.quorlite.internal.raft.jraft.InstallGate;
 import io.quorlite.internal.raft.snapshot.SnapshotDownload.Received;
 import io.quorlite.internal.raft.state.FatalFailures;
 import io.quorlite.internal.raft.transport.MemberIds;
 import io.quorlite.internal.support.DaemonThreads;
-import io.quorlite.replication.Replica;
-import io.quorlite.replication.Replication.Installation;
-import io.quorlite.replication.ReplicationException;
 import io.quorlite.sofajraft.rpc.RpcRequests.InstallSnapshotRequest;
 import java.io.IOException;
 import java.nio.file.Files;

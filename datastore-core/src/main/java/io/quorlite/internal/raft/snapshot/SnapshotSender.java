@@ -1,15 +1,15 @@
 package io.quorlite.internal.raft.snapshot;
 
+import io.quorlite.datastore.internal.replication.DatabaseCopy;
+import io.quorlite.datastore.internal.replication.Replica;
+import io.quorlite.datastore.internal.replication.ReplicationException;
+import io.quorlite.datastore.internal.replication.ReplicationException.Kind;
 import io.quorlite.internal.raft.membership.MemberRegistry;
 import io.quorlite.internal.raft.state.FatalFailures;
 import io.quorlite.internal.raft.state.PeerResponse;
 import io.quorlite.internal.raft.transport.PeerReply;
 import io.quorlite.internal.raft.transport.PeerTransport;
 import io.quorlite.internal.support.Loggers;
-import io.quorlite.replication.DatabaseCopy;
-import io.quorlite.replication.Replica;
-import io.quorlite.replication.ReplicationException;
-import io.quorlite.replication.ReplicationException.Kind;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;

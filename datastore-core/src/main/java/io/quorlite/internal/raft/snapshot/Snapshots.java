@@ -1,11 +1,11 @@
 package io.quorlite.internal.raft.snapshot;
 
+import io.quorlite.datastore.internal.replication.Replica;
+import io.quorlite.datastore.internal.replication.ReplicationException;
+import io.quorlite.datastore.internal.replication.ReplicationException.Kind;
 import io.quorlite.internal.raft.state.FatalFailures;
 import io.quorlite.internal.raft.state.ObservedLogStorage;
 import io.quorlite.internal.raft.state.RaftConfig;
-import io.quorlite.replication.Replica;
-import io.quorlite.replication.ReplicationException;
-import io.quorlite.replication.ReplicationException.Kind;
 import io.quorlite.sofajraft.Closure;
 import io.quorlite.sofajraft.Node;
 import io.quorlite.sofajraft.Status;
@@ -127,7 +127,8 @@ public final class Snapshots {
 
     /**
      * Takes a snapshot ahead of time, unless the log holds less than half a segment. Each snapshot drops the entries
-     * before the previous one, so two calls empty the log. See {@link io.quorlite.replication.Replication#shrinkLog}.
+     * before the previous one, so two calls empty the log. See
+     * {@link io.quorlite.datastore.internal.replication.Replication#shrinkLog}.
      */
     public void shrink() {
         long bytes = appliedBytes;
@@ -197,7 +198,7 @@ public final class Snapshots {
         return Status.OK();
     }
 
-    /** Compacts the log now; see {@link io.quorlite.replication.Replication#compactLog}. */
+    /** Compacts the log now; see {@link io.quorlite.datastore.internal.replication.Replication#compactLog}. */
     public CompletableFuture<Void> compact() {
         CompletableFuture<Void> done = new CompletableFuture<>();
         long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(COMPACTION_MILLIS_MAX);

@@ -1,10 +1,10 @@
 package io.quorlite.internal.raft.stall;
 
+import io.quorlite.datastore.internal.replication.Impairment;
+import io.quorlite.datastore.internal.replication.Impairment.Kind;
 import io.quorlite.internal.raft.membership.Incarnations;
 import io.quorlite.internal.raft.membership.Membership;
 import io.quorlite.internal.raft.transport.PeerTransport;
-import io.quorlite.replication.Impairment;
-import io.quorlite.replication.Impairment.Kind;
 import io.quorlite.replication.Member;
 import java.time.Duration;
 import java.util.HashMap;

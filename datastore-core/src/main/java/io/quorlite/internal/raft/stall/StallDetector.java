@@ -1,8 +1,8 @@
 package io.quorlite.internal.raft.stall;
 
+import io.quorlite.datastore.internal.replication.Impairment;
+import io.quorlite.datastore.internal.replication.Impairment.Kind;
 import io.quorlite.internal.membership.roles.Responsiveness;
-import io.quorlite.replication.Impairment;
-import io.quorlite.replication.Impairment.Kind;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,5 +1,8 @@
 package io.quorlite.internal.raft.stall;
 
+import io.quorlite.datastore.internal.replication.Impairment;
+import io.quorlite.datastore.internal.replication.Impairment.Kind;
+import io.quorlite.datastore.internal.replication.Replica;
 import io.quorlite.internal.membership.roles.Responsiveness;
 import io.quorlite.internal.metrics.OperationCounter;
 import io.quorlite.internal.raft.jraft.EngineNode;
@@ -7,9 +10,6 @@ import io.quorlite.internal.raft.state.Leadership;
 import io.quorlite.internal.raft.state.RaftConfig;
 import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.internal.support.Loggers;
-import io.quorlite.replication.Impairment;
-import io.quorlite.replication.Impairment.Kind;
-import io.quorlite.replication.Replica;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Executor;

@@ -1,9 +1,9 @@
 package io.quorlite.internal.raft.state;
 
+import io.quorlite.datastore.internal.replication.Replica;
 import io.quorlite.internal.support.Loggers;
 import io.quorlite.replication.DiskFullException;
 import io.quorlite.replication.RemovedFromClusterException;
-import io.quorlite.replication.Replica;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

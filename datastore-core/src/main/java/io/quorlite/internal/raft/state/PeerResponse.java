@@ -1,10 +1,10 @@
 package io.quorlite.internal.raft.state;
 
+import io.quorlite.datastore.internal.replication.ReplicationException;
+import io.quorlite.datastore.internal.replication.ReplicationException.Kind;
 import io.quorlite.internal.raft.transport.PeerUnavailableException;
 import io.quorlite.internal.support.Futures;
 import io.quorlite.internal.support.MalformedResponseException;
-import io.quorlite.replication.ReplicationException;
-import io.quorlite.replication.ReplicationException.Kind;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;

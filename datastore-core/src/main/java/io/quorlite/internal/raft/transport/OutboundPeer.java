@@ -10,6 +10,7 @@ import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import io.grpc.netty.shaded.io.netty.channel.epoll.Epoll;
 import io.grpc.netty.shaded.io.netty.channel.socket.SocketChannel;
 import io.quorlite.internal.support.EventLoops;
+import io.quorlite.internal.support.HostLookup;
 import io.quorlite.internal.support.Loggers;
 import io.quorlite.replication.PeerAddress;
 import java.io.IOException;

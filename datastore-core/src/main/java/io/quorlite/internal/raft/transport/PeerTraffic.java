@@ -1,6 +1,6 @@
 package io.quorlite.internal.raft.transport;
 
-import io.quorlite.counts.PeerCounts;
+import io.quorlite.datastore.internal.PeerCounts;
 import io.quorlite.internal.metrics.Histogram;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;

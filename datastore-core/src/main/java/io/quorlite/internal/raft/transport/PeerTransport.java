@@ -3,7 +3,7 @@ package io.quorlite.internal.raft.transport;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBufUtil;
 import io.grpc.netty.shaded.io.netty.util.concurrent.EventExecutor;
-import io.quorlite.counts.PeerCounts;
+import io.quorlite.datastore.internal.PeerCounts;
 import io.quorlite.internal.raft.transport.PeerUnavailableException.Reason;
 import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.internal.support.Loggers;

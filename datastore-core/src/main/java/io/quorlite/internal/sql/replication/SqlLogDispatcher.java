@@ -1,5 +1,6 @@
 package io.quorlite.internal.sql.replication;
 
+import io.quorlite.datastore.internal.replication.CommittedEntry;
 import io.quorlite.internal.command.CommandCodec;
 import io.quorlite.internal.command.Proposal;
 import io.quorlite.internal.command.SqlEntry;
@@ -7,7 +8,6 @@ import io.quorlite.internal.kv.apply.ApplyBatch;
 import io.quorlite.internal.kv.proposal.CommandCost;
 import io.quorlite.internal.kv.state.StoreState;
 import io.quorlite.internal.sql.storage.SqlDatabases;
-import io.quorlite.replication.CommittedEntry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.concurrent.CompletableFuture;

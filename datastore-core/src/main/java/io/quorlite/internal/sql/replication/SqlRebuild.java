@@ -1,5 +1,6 @@
 package io.quorlite.internal.sql.replication;
 
+import io.quorlite.datastore.internal.replication.Replication;
 import io.quorlite.internal.kv.read.AppliedIndex;
 import io.quorlite.internal.kv.state.StoreState;
 import io.quorlite.internal.membership.roles.Fitness;
@@ -10,7 +11,6 @@ import io.quorlite.internal.storage.bundle.Bundle;
 import io.quorlite.internal.storage.sqlite.Throttle;
 import io.quorlite.internal.support.Futures;
 import io.quorlite.internal.support.Loggers;
-import io.quorlite.replication.Replication;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

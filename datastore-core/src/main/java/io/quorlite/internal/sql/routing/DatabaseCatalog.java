@@ -1,10 +1,10 @@
 package io.quorlite.internal.sql.routing;
 
-import io.quorlite.auth.AuthState;
 import io.quorlite.datastore.DatabaseStatus;
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.datastore.DatastoreException.Kind;
 import io.quorlite.datastore.SystemRecords;
+import io.quorlite.datastore.internal.auth.AuthState;
 import io.quorlite.internal.auth.AuthRecords;
 import io.quorlite.internal.concurrent.SerialChanges;
 import io.quorlite.internal.failure.ExceptionMapper;

@@ -1,7 +1,7 @@
 package io.quorlite.internal.sql.routing;
 
-import io.quorlite.auth.AuthChange;
-import io.quorlite.auth.AuthState;
+import io.quorlite.datastore.internal.auth.AuthChange;
+import io.quorlite.datastore.internal.auth.AuthState;
 import io.quorlite.internal.system.DatabaseRecord;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.system.SystemRecord;

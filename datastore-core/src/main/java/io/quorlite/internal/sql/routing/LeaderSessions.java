@@ -1,5 +1,6 @@
 package io.quorlite.internal.sql.routing;
 
+import io.quorlite.datastore.internal.replication.Replication;
 import io.quorlite.internal.kv.failover.Failover;
 import io.quorlite.internal.kv.read.LeaderRetries;
 import io.quorlite.jdbc.session.internal.remote.HostLimits;
@@ -7,7 +8,6 @@ import io.quorlite.jdbc.session.internal.remote.HostedClient;
 import io.quorlite.jdbc.session.internal.remote.PollGate;
 import io.quorlite.jdbc.session.internal.remote.SessionHost;
 import io.quorlite.replication.MemberProgress;
-import io.quorlite.replication.Replication;
 import io.quorlite.replication.ReplicationStatus;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

@@ -1,12 +1,12 @@
 package io.quorlite.internal.sql.routing;
 
+import io.quorlite.datastore.internal.replication.Replication;
+import io.quorlite.datastore.internal.replication.ReplicationException;
 import io.quorlite.internal.kv.failover.Failover;
 import io.quorlite.internal.support.Futures;
 import io.quorlite.jdbc.session.internal.remote.RecoveredOutcome;
 import io.quorlite.jdbc.session.internal.remote.SqlTransport;
 import io.quorlite.jdbc.session.internal.remote.SqlTransportException;
-import io.quorlite.replication.Replication;
-import io.quorlite.replication.ReplicationException;
 import io.quorlite.replication.ReplicationStatus;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

@@ -1,7 +1,7 @@
 package io.quorlite.internal.sql.storage;
 
+import io.quorlite.internal.sql.common.CommitGroupTable;
 import io.quorlite.internal.sql.pages.DatabaseHeader;
-import io.quorlite.internal.sql.statement.CommitGroupTable;
 import io.quorlite.internal.storage.sqlite.DatabaseCopies;
 import io.quorlite.internal.storage.sqlite.StorageException;
 import java.io.IOException;

@@ -1,13 +1,13 @@
 package io.quorlite.internal.sql.storage;
 
 import io.quorlite.internal.sql.common.CommitGroupPosition;
+import io.quorlite.internal.sql.common.CommitGroupTable;
 import io.quorlite.internal.sql.common.SqliteError;
 import io.quorlite.internal.sql.function.DeterministicContext;
 import io.quorlite.internal.sql.function.SqlExtensions;
 import io.quorlite.internal.sql.function.SqlFunctions;
 import io.quorlite.internal.sql.pages.DatabaseHeader;
 import io.quorlite.internal.sql.pages.PageChecksums;
-import io.quorlite.internal.sql.statement.CommitGroupTable;
 import io.quorlite.internal.sql.write.SqlTables;
 import io.quorlite.internal.storage.sqlite.DatabaseCopies;
 import io.quorlite.internal.storage.sqlite.DatabaseFiles;

@@ -1,10 +1,10 @@
 package io.quorlite.internal.sql.write;
 
 import io.quorlite.internal.sql.common.CommitGroupPosition;
+import io.quorlite.internal.sql.common.CommitGroupTable;
 import io.quorlite.internal.sql.function.SqlExtensions;
 import io.quorlite.internal.sql.pages.DatabaseHeader;
 import io.quorlite.internal.sql.pages.PageChecksums;
-import io.quorlite.internal.sql.statement.CommitGroupTable;
 import io.quorlite.internal.sql.statement.SqlReader;
 import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
 import io.quorlite.internal.storage.sqlite.DatabaseImage;

@@ -1,6 +1,6 @@
 package io.quorlite.internal.storage.directory;
 
-import io.quorlite.auth.Caller;
+import io.quorlite.datastore.internal.auth.Caller;
 import io.quorlite.internal.auth.AccessState;
 import io.quorlite.internal.command.Command;
 import io.quorlite.internal.command.CommandCodec;

@@ -1,7 +1,7 @@
 package io.quorlite.internal.storage.disk;
 
-import io.quorlite.disk.DiskStatus;
-import io.quorlite.disk.DiskStatus.Room;
+import io.quorlite.datastore.internal.DiskStatus;
+import io.quorlite.datastore.internal.DiskStatus.Room;
 import io.quorlite.internal.support.Loggers;
 import java.io.IOException;
 import java.nio.file.Path;

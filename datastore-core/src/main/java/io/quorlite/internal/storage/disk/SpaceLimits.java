@@ -1,6 +1,6 @@
 package io.quorlite.internal.storage.disk;
 
-import io.quorlite.disk.DiskStatus.Room;
+import io.quorlite.datastore.internal.DiskStatus.Room;
 
 /**
  * The free-space thresholds at which a member warns, rejects writes that grow the data, and shrinks its reserve file (a

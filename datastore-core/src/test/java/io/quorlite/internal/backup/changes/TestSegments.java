@@ -1,6 +1,6 @@
 package io.quorlite.internal.backup.changes;
 
-import io.quorlite.replication.CommittedEntry;
+import io.quorlite.datastore.internal.replication.CommittedEntry;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;

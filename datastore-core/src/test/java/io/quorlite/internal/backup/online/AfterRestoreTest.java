@@ -6,15 +6,15 @@ import static io.quorlite.testing.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorlite.auth.AuthChange;
-import io.quorlite.auth.Caller;
 import io.quorlite.backup.RestoreOptions;
-import io.quorlite.datastore.Accounts;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreAccess;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.ReadLevel;
 import io.quorlite.datastore.RecordingSink;
+import io.quorlite.datastore.internal.Accounts;
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.datastore.internal.auth.AuthChange;
+import io.quorlite.datastore.internal.auth.Caller;
 import io.quorlite.mvcc.KeyRange;
 import io.quorlite.mvcc.Op;
 import io.quorlite.testing.RealTime;
@@ -36,11 +36,11 @@ class AfterRestoreTest {
     @TempDir
     Path temp;
 
-    private Datastore open(String name) throws Exception {
-        return Datastore.open(DatastoreConfig.inDirectory(temp.resolve(name)));
+    private MemberStore open(String name) throws Exception {
+        return MemberStore.open(DatastoreConfig.inDirectory(temp.resolve(name)));
     }
 
-    private Path backupOfOneKey(Datastore store) throws Exception {
+    private Path backupOfOneKey(MemberStore store) throws Exception {
         put(store, "a", "1");
         store.backup(temp.resolve("backup.db"));
         return temp.resolve("backup.db");
@@ -48,17 +48,17 @@ class AfterRestoreTest {
 
     @Test
     void watchesReadsAndHashesWorkAtTheRestoredRevision() throws Exception {
-        try (Datastore store = open("running")) {
+        try (MemberStore store = open("running")) {
             store.restoreCluster(backupOfOneKey(store), false, bytes -> {});
             assertServesAtItsRevision(store);
         }
-        Datastore.restore(temp.resolve("backup.db"), DatastoreConfig.inDirectory(temp.resolve("new")));
-        try (Datastore store = open("new")) {
+        MemberStore.restore(temp.resolve("backup.db"), DatastoreConfig.inDirectory(temp.resolve("new")));
+        try (MemberStore store = open("new")) {
             assertServesAtItsRevision(store);
         }
     }
 
-    private static void assertServesAtItsRevision(Datastore store) throws Exception {
+    private static void assertServesAtItsRevision(MemberStore store) throws Exception {
         long restored = store.revision();
         RecordingSink beforeWrite = watch(store, restored);
         await(
@@ -81,7 +81,7 @@ class AfterRestoreTest {
         assertThat(store.status().alarms()).isEmpty();
     }
 
-    private static RecordingSink watch(Datastore store, long revision) {
+    private static RecordingSink watch(MemberStore store, long revision) {
         RecordingSink sink = new RecordingSink();
         store.watch(sink).create(WatchRequest.of(KeyRange.all(), revision));
         return sink;
@@ -90,14 +90,14 @@ class AfterRestoreTest {
     @Test
     void undoingARestoreTurnsAuthenticationOffOnlyOnRequest() throws Exception {
         Path backup;
-        try (Datastore other = open("other")) {
+        try (MemberStore other = open("other")) {
             Accounts accounts = other.client(Caller.HOST).accounts();
             get(accounts.change(AuthChange.addUser("root", null)));
             get(accounts.change(AuthChange.grantRole("root", "root")));
             get(accounts.change(AuthChange.enable()));
             backup = backupOfOneKey(other);
         }
-        try (Datastore store = open("store")) {
+        try (MemberStore store = open("store")) {
             assertThatThrownBy(
                             () -> store.restoreCluster(backup, new RestoreOptions(false, true, 0, false), bytes -> {}))
                     .hasMessageContaining("another cluster");

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorlite.backup.Backup;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.LoopbackCluster;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.support.DaemonThreads;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 class BackupCallsTest {
     @Test
     void failedCleanupDoesNotBlockLaterBackups(@TempDir Path temp) throws Exception {
-        try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(temp.resolve("data")))) {
+        try (MemberStore store = MemberStore.open(DatastoreConfig.inDirectory(temp.resolve("data")))) {
             LoopbackCluster.put(store, "key", "value");
             Path undeletable = Files.createDirectories(temp.resolve("data/staging/backup-copy/file"));
             assertThatThrownBy(() -> store.backup(temp.resolve("first"))).isInstanceOf(IOException.class);

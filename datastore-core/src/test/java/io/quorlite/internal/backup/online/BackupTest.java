@@ -7,9 +7,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorlite.backup.Backup;
 import io.quorlite.backup.DamagedBackupException;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreAccess;
 import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.backup.BackupFiles;
 import io.quorlite.internal.raft.memory.MemoryReplication;
 import io.quorlite.mvcc.Bytes;
@@ -39,7 +39,7 @@ class BackupTest {
     @TempDir
     Path temp;
 
-    private Datastore store;
+    private MemberStore store;
     private Path file;
 
     @BeforeEach

@@ -4,9 +4,9 @@ import static io.quorlite.datastore.LoopbackCluster.put;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.datastore.GrowingCluster;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
@@ -42,8 +42,8 @@ class FollowerBackupTest {
     @Test
     @Full
     void followerBackupContainsAllAcknowledgedWrites() throws Exception {
-        Datastore leader = cluster.start("n1");
-        Datastore follower = cluster.addVoter("n2", 2);
+        MemberStore leader = cluster.start("n1");
+        MemberStore follower = cluster.addVoter("n2", 2);
         for (int i = 0; i < WRITES; i++) {
             long revision = put(leader, "a", "1");
 
@@ -54,7 +54,7 @@ class FollowerBackupTest {
     @Test
     void joiningMemberWithoutDataRejectsBackup() throws Exception {
         put(cluster.start("n1"), "a", "1");
-        Datastore newcomer = cluster.invite("n2", 2);
+        MemberStore newcomer = cluster.invite("n2", 2);
 
         assertThatThrownBy(() -> newcomer.backup(temp.resolve("backup")))
                 .isInstanceOf(DatastoreException.class)

@@ -5,10 +5,10 @@ import static io.quorlite.datastore.LoopbackCluster.put;
 import static io.quorlite.testing.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreAccess;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.ScheduledSteps;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.backup.BackupFiles;
 import io.quorlite.internal.concurrent.NodeThreads;
 import io.quorlite.internal.node.MemberEnvironment;
@@ -53,7 +53,7 @@ class PreRestoreDataTest {
                 },
                 real.stores(),
                 real.volumes());
-        try (Datastore store = DatastoreAccess.open(
+        try (MemberStore store = DatastoreAccess.open(
                 DatastoreConfig.inDirectory(temp.resolve("node")),
                 (settings, identity, directory) -> MemoryReplication.single(),
                 surroundings)) {
@@ -75,14 +75,14 @@ class PreRestoreDataTest {
     @Test
     void restartResumesInterruptedConversion() throws Exception {
         DatastoreConfig config = DatastoreConfig.inDirectory(temp.resolve("node"));
-        try (Datastore store = Datastore.open(config)) {
+        try (MemberStore store = MemberStore.open(config)) {
             await("a leader", () -> store.status().replication().isLeader());
             put(store, "a", "1");
         }
         Path database = temp.resolve("node/db/quorlite.db");
         killed(database, database.resolveSibling("quorlite.db.before-1000000002"));
 
-        try (Datastore store = Datastore.open(config)) {
+        try (MemberStore store = MemberStore.open(config)) {
             Path backup = temp.resolve("node/db/before-1000000002.db");
             await("the backup of it", () -> Files.exists(backup));
             assertThat(BackupFiles.verify(backup).backup().revision()).isEqualTo(store.revision());
@@ -121,7 +121,7 @@ class PreRestoreDataTest {
 
     @Test
     void failedConversionIsReportedAndDoesNotBlockLaterOnes() throws Exception {
-        try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(temp.resolve("node")))) {
+        try (MemberStore store = MemberStore.open(DatastoreConfig.inDirectory(temp.resolve("node")))) {
             await("a leader", () -> store.status().replication().isLeader());
             store.backup(temp.resolve("backup.db"));
             Files.createDirectory(temp.resolve("node/db/quorlite.db.before-7"));

@@ -6,13 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorlite.backup.DamagedBackupException;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.DatastoreException.Kind;
 import io.quorlite.datastore.FailureKinds;
 import io.quorlite.datastore.GrowingCluster;
 import io.quorlite.datastore.ReadLevel;
 import io.quorlite.datastore.RecordingSink;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.backup.BackupFiles;
 import io.quorlite.internal.storage.directory.StoppedDirectory;
 import io.quorlite.mvcc.Bytes;
@@ -61,7 +61,7 @@ class RestoreTest {
 
     @Test
     void newClusterHasKeysAndLeasesAsOfBackup() throws Exception {
-        Datastore old = cluster.start("old");
+        MemberStore old = cluster.start("old");
         put(old, "a", "1");
         put(old, "a", "2");
         put(old, "gone", "1");
@@ -74,7 +74,7 @@ class RestoreTest {
         put(old, "a", "3");
         cluster.stop("old");
 
-        Datastore restored = restore("new");
+        MemberStore restored = restore("new");
 
         assertThat(keys(restored)).isEqualTo(keys);
         long first = restored.revision();
@@ -88,7 +88,7 @@ class RestoreTest {
 
     @Test
     void watchFromRevisionBeforeRestoreGetsCompactedMessage() throws Exception {
-        Datastore old = cluster.start("old");
+        MemberStore old = cluster.start("old");
         put(old, "a", "1");
         old.backup(file);
         long seen = 0;
@@ -97,7 +97,7 @@ class RestoreTest {
         }
         cluster.stop("old");
 
-        Datastore restored = restore("new");
+        MemberStore restored = restore("new");
 
         RecordingSink sink = new RecordingSink();
         try (WatchStream watches = restored.watch(sink)) {
@@ -116,7 +116,7 @@ class RestoreTest {
     @Test
     @Full
     void joiningMembersReceiveRestoredData() throws Exception {
-        Datastore old = cluster.start("old");
+        MemberStore old = cluster.start("old");
         put(old, "a", "1");
         old.backup(file);
         cluster.stop("old");
@@ -135,19 +135,19 @@ class RestoreTest {
 
     @Test
     void rejectsCorruptBackupAndOccupiedDirectory() throws Exception {
-        Datastore old = cluster.start("old");
+        MemberStore old = cluster.start("old");
         old.backup(file);
         cluster.stop("old");
         DatastoreConfig occupied = cluster.config("old").build();
         DatastoreConfig empty = cluster.config("new").build();
 
-        assertThatThrownBy(() -> Datastore.restore(file, occupied))
+        assertThatThrownBy(() -> MemberStore.restore(file, occupied))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("already contains data");
         Files.write(file, new byte[] {1}, StandardOpenOption.APPEND);
-        assertThatThrownBy(() -> Datastore.restore(file, empty)).isInstanceOf(DamagedBackupException.class);
+        assertThatThrownBy(() -> MemberStore.restore(file, empty)).isInstanceOf(DamagedBackupException.class);
 
-        assertThatThrownBy(() -> Datastore.open(empty))
+        assertThatThrownBy(() -> MemberStore.open(empty))
                 .as("half a restoration is no empty store")
                 .hasMessageContaining("no identity");
         cluster.start("old");
@@ -158,11 +158,11 @@ class RestoreTest {
      */
     @Test
     void secondRestoreStartsAboveRevisionsOfFirst() throws Exception {
-        Datastore old = cluster.start("old");
+        MemberStore old = cluster.start("old");
         put(old, "a", "1");
         long revision = old.backup(file).revision();
         cluster.stop("old");
-        Datastore first = restore("first");
+        MemberStore first = restore("first");
         long seen = put(first, "a", "2");
         Path directory = cluster.config("first").build().directory();
         cluster.stop("first");
@@ -170,13 +170,13 @@ class RestoreTest {
         try (StoppedDirectory stopped = StoppedDirectory.open(directory)) {
             assertThat(stopped.revision()).isEqualTo(seen);
         }
-        Datastore.restore(
+        MemberStore.restore(
                 file,
                 cluster.config("second")
                         .peerAdvertise(cluster.address("second"))
                         .build(),
                 seen);
-        Datastore second = cluster.start("second");
+        MemberStore second = cluster.start("second");
 
         assertThat(second.revision()).isGreaterThan(Math.max(seen, revision + BackupFiles.REVISIONS_SKIPPED));
         assertThat(FailureKinds.kindOf(second.range(Op.Range.of(KeyRange.all(), seen, 0), ReadLevel.LINEARIZABLE)))
@@ -186,26 +186,26 @@ class RestoreTest {
     /** Backups are often kept read-only, and the member may run under a different account than the restore. */
     @Test
     void readOnlyBackupRestoresToOwnerWritableDatabase() throws Exception {
-        Datastore old = cluster.start("old");
+        MemberStore old = cluster.start("old");
         old.backup(file);
         cluster.stop("old");
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("r--r--r--"));
         DatastoreConfig config = cluster.config("new").build();
 
-        Datastore.restore(file, config);
+        MemberStore.restore(file, config);
 
         Path database = config.directory().resolve("db").resolve("quorlite.db");
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(database)))
                 .isEqualTo("rw-------");
     }
 
-    private Datastore restore(String name) throws IOException {
-        Datastore.restore(
+    private MemberStore restore(String name) throws IOException {
+        MemberStore.restore(
                 file, cluster.config(name).peerAdvertise(cluster.address(name)).build());
         return cluster.start(name);
     }
 
-    private static List<KeyValue> keys(Datastore store) throws Exception {
+    private static List<KeyValue> keys(MemberStore store) throws Exception {
         return get(store.range(Op.Range.of(KeyRange.all()), ReadLevel.LINEARIZABLE))
                 .kvs();
     }

@@ -11,11 +11,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorlite.backup.Backup;
 import io.quorlite.backup.DamagedBackupException;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreAccess;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.GrowingCluster;
 import io.quorlite.datastore.TestSqlClient;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.backup.BackupFiles;
 import io.quorlite.internal.backup.Passphrase;
 import io.quorlite.internal.migration.backup.EncryptedBackup;
@@ -51,7 +51,7 @@ class SqlBackupTest {
     void start() throws Exception {
         file = temp.resolve("backup.db");
         cluster = new GrowingCluster(temp, config -> {});
-        Datastore store = cluster.start("n1");
+        MemberStore store = cluster.start("n1");
         await("the cluster's version", () -> store.version().isAtLeast(0, Release.THIS.minor()));
         put(store, "a", "1");
         get(store.databases().create("dropped"));
@@ -71,7 +71,7 @@ class SqlBackupTest {
     @Test
     @Full
     void newClusterAndJoiningMemberHaveRestoredSqlDatabases() throws Exception {
-        Datastore old = cluster.member("n1");
+        MemberStore old = cluster.member("n1");
         repeat(() -> old, "other", "PRAGMA quorlite_foreign_keys = OFF");
         Backup backup;
         try (TestSqlClient client = new TestSqlClient(() -> old)) {
@@ -84,9 +84,9 @@ class SqlBackupTest {
         assertThat(temp.resolve("n1/staging")).isEmptyDirectory();
         cluster.stop("n1");
 
-        Datastore.restore(
+        MemberStore.restore(
                 file, cluster.config("n2").peerAdvertise(cluster.address("n2")).build());
-        Datastore restored = cluster.start("n2");
+        MemberStore restored = cluster.start("n2");
 
         await("a leader", () -> restored.status().replication().isLeader());
         assertThat(restored.databases().names()).containsExactly("app", "other");
@@ -97,9 +97,9 @@ class SqlBackupTest {
         get(restored.databases().create("new"));
         repeat(() -> restored, "new", "CREATE TABLE t AS SELECT 'new' AS a");
         cluster.stop("n2");
-        Datastore again = cluster.start("n2");
-        Datastore joined = cluster.addVoter("n3", 3);
-        for (Datastore member : List.of(again, joined)) {
+        MemberStore again = cluster.start("n2");
+        MemberStore joined = cluster.addVoter("n3", 3);
+        for (MemberStore member : List.of(again, joined)) {
             assertThat(awaitValues(member, "app", "SELECT count(*) FROM numbers"))
                     .containsExactly(count + 1);
             assertThat(values(member, "other", "SELECT a FROM t")).containsExactly("other");
@@ -133,12 +133,12 @@ class SqlBackupTest {
         assertThatThrownBy(() -> BackupFiles.read(file)).isInstanceOf(DamagedBackupException.class);
         whole[whole.length - 20_000] ^= 1;
         Files.write(file, whole);
-        assertThatThrownBy(() -> Datastore.restore(file, config)).isInstanceOf(DamagedBackupException.class);
+        assertThatThrownBy(() -> MemberStore.restore(file, config)).isInstanceOf(DamagedBackupException.class);
     }
 
     @Test
     void backupWithoutSqlDatabasesKeepsFormat1() throws Exception {
-        Datastore store = cluster.member("n1");
+        MemberStore store = cluster.member("n1");
         get(store.databases().drop("app"));
         get(store.databases().drop("other"));
 
@@ -151,7 +151,7 @@ class SqlBackupTest {
 
     @Test
     void restoringBackupWithoutSqlDatabasesKeepsExistingOnes() throws Exception {
-        Datastore store = cluster.member("n1");
+        MemberStore store = cluster.member("n1");
         get(store.databases().drop("app"));
         get(store.databases().drop("other"));
         store.backup(file);
@@ -182,7 +182,7 @@ class SqlBackupTest {
     void clusterRestoreReplacesSqlDatabasesAndBacksUpOldOnes() throws Exception {
         cluster.addVoter("n2", 2);
         cluster.addVoter("n3", 3);
-        Callable<Datastore> leader = cluster::leader;
+        Callable<MemberStore> leader = cluster::leader;
         leader.call().backup(file);
         repeat(leader, "app", "INSERT INTO numbers VALUES (8)");
         get(leader.call().databases().create("later"));

@@ -6,12 +6,12 @@ import static io.quorlite.testing.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreAccess;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.Disks;
 import io.quorlite.datastore.GrowingCluster;
 import io.quorlite.datastore.TestSqlClient;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.kvstore.SqliteStores;
 import io.quorlite.internal.kvstore.Store;
 import io.quorlite.internal.kvstore.file.FileFault;
@@ -49,7 +49,7 @@ class CorruptSenderTest {
     Path temp;
 
     private GrowingCluster cluster;
-    private Datastore sender;
+    private MemberStore sender;
 
     @BeforeEach
     void startLeader() throws Exception {
@@ -75,7 +75,7 @@ class CorruptSenderTest {
         MemberNode node = DatastoreAccess.node(sender);
         fault.injectInto(cluster.directory("n1").resolve("db/quorlite.db"));
 
-        Datastore joined = cluster.addLearner("n4", 4);
+        MemberStore joined = cluster.addLearner("n4", 4);
 
         await("the sender's repair", () -> node.integrity().rebuilds() == 1);
         requireIntact(joined);
@@ -93,7 +93,7 @@ class CorruptSenderTest {
             file.write('1');
         }
 
-        Datastore joined = cluster.addLearner("n4", 4);
+        MemberStore joined = cluster.addLearner("n4", 4);
 
         await(
                 "the sender's repair",
@@ -107,7 +107,7 @@ class CorruptSenderTest {
         get(sender.compactLog());
         FileFault.VALUE_BIT.injectInto(cluster.directory("n1").resolve("db/quorlite.db"));
 
-        Datastore joining = cluster.addLearner("n2", 2);
+        MemberStore joining = cluster.addLearner("n2", 2);
 
         await(
                 "the sender's finding",
@@ -126,7 +126,7 @@ class CorruptSenderTest {
         MemberEnvironment real = MemberEnvironment.REAL;
         MemberEnvironment full = Disks.unlimited(real.nanoClock(), real.random(), real.threads(), new NoCopies());
 
-        try (Datastore store = DatastoreAccess.open(config, RaftLog::create, full)) {
+        try (MemberStore store = DatastoreAccess.open(config, RaftLog::create, full)) {
             assertThatThrownBy(() -> DatastoreAccess.node(store).replica().copyTo(temp.resolve("copy")))
                     .isInstanceOf(CorruptDatabaseException.class);
         }
@@ -175,7 +175,7 @@ class CorruptSenderTest {
         });
     }
 
-    private void requireIntact(Datastore member) throws Exception {
+    private void requireIntact(MemberStore member) throws Exception {
         cluster.awaitCaughtUp(4);
         assertThat(member.terminated()).isNotDone();
         DatastoreAccess.node(member).state().checkIntegrity();

@@ -6,11 +6,11 @@ import static io.quorlite.testing.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreAccess;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.ReadLevel;
 import io.quorlite.datastore.RecordingSink;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.mvcc.Revision;
 import io.quorlite.internal.storage.sqlite.MissingRowException;
 import io.quorlite.mvcc.KeyRange;
@@ -38,7 +38,7 @@ class FailedReadTest {
     @TempDir
     Path temp;
 
-    private static CompletableFuture<Void> readThrowing(Datastore store, RuntimeException thrown) {
+    private static CompletableFuture<Void> readThrowing(MemberStore store, RuntimeException thrown) {
         return store.range(Op.Range.of(KeyRange.all()), ReadLevel.LINEARIZABLE, () -> {
             throw thrown;
         });
@@ -46,7 +46,7 @@ class FailedReadTest {
 
     @Test
     void memberKeepsServingIfItsDataIsIntact() throws Exception {
-        try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(temp))) {
+        try (MemberStore store = MemberStore.open(DatastoreConfig.inDirectory(temp))) {
             put(store, "a", "1");
 
             for (RuntimeException thrown :
@@ -62,7 +62,7 @@ class FailedReadTest {
 
     @Test
     void checkRaisesCorruptAlarmIfRowIsMissing() throws Exception {
-        try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(temp))) {
+        try (MemberStore store = MemberStore.open(DatastoreConfig.inDirectory(temp))) {
             put(store, "a", "1");
             put(store, "a", "2");
             DatastoreAccess.node(store).state().persist();

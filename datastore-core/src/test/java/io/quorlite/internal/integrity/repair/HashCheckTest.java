@@ -2,6 +2,7 @@ package io.quorlite.internal.integrity.repair;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorlite.datastore.internal.MemberAlarms;
 import io.quorlite.internal.integrity.HashTrail;
 import io.quorlite.internal.integrity.HashVerdict;
 import io.quorlite.internal.membership.IdleReplica;
@@ -9,7 +10,6 @@ import io.quorlite.internal.membership.MapRecords;
 import io.quorlite.internal.raft.memory.MemoryGroup;
 import io.quorlite.internal.raft.memory.MemoryReplication;
 import io.quorlite.members.Alarm;
-import io.quorlite.members.Alarms;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.PeerAddress;
 import java.util.ArrayList;
@@ -32,15 +32,15 @@ class HashCheckTest {
     private final List<HashTrail> trails = new ArrayList<>();
     private final List<HashCheck> checks = new ArrayList<>();
     private final List<Long> outvoted = new ArrayList<>();
-    private final Alarms alarms;
+    private final MemberAlarms alarms;
 
     HashCheckTest() {
-        List<Alarms> all = new ArrayList<>();
+        List<MemberAlarms> all = new ArrayList<>();
         for (long id = 1; id <= 4; id++) {
             long self = id;
             MemoryReplication replication = group.member(id, Runnable::run);
             HashTrail trail = new HashTrail();
-            Alarms own = new Alarms(replication, records, Set::of);
+            MemberAlarms own = new MemberAlarms(replication, records, Set::of);
             HashCheck check = new HashCheck(replication, own, trail, () -> outvoted.add(self));
             replication.start(new IdleReplica() {
                 @Override

@@ -5,7 +5,6 @@ import static io.quorlite.datastore.LoopbackCluster.put;
 import static io.quorlite.testing.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreAccess;
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.datastore.FailureKinds;
@@ -14,6 +13,7 @@ import io.quorlite.datastore.LoopbackCluster;
 import io.quorlite.datastore.ReadLevel;
 import io.quorlite.datastore.RecordingSink;
 import io.quorlite.datastore.Writers;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.command.Command;
 import io.quorlite.internal.kvstore.SqliteStore;
 import io.quorlite.internal.kvstore.Store;
@@ -98,7 +98,7 @@ class RebuildTest {
     }
 
     private static void flipABitUnderLoad(int victim) throws Exception {
-        Datastore store = cluster.member(victim);
+        MemberStore store = cluster.member(victim);
         String needle = victim + " has " + NEEDLE;
         put(store, "needle", needle);
         for (int i = 0; i < 10; i++) {
@@ -116,7 +116,7 @@ class RebuildTest {
         writers.awaitAcknowledged(50);
         requireAll(writers.stop(), writers.failed());
         assertThat(sink.hasFailed()).isTrue();
-        for (Datastore member : cluster.members()) {
+        for (MemberStore member : cluster.members()) {
             assertThat(get(member.range(Op.Range.of(KeyRange.single(Bytes.utf8("needle"))), ReadLevel.LINEARIZABLE))
                             .kvs())
                     .extracting(kv -> kv.value())
@@ -127,14 +127,14 @@ class RebuildTest {
     @Test
     void memberWithUnopenableDatabaseIsRebuiltBeforeServing() throws Exception {
         int victim = cluster.follower();
-        Datastore other = cluster.member((victim + 1) % LoopbackCluster.SIZE);
+        MemberStore other = cluster.member((victim + 1) % LoopbackCluster.SIZE);
         put(other, "a-key-that-rots", "value");
         cluster.awaitEqual();
         cluster.stop(victim);
         flip(temp.resolve("n" + victim + "/db/quorlite.db"), "a-key-that-rots");
         long revision = put(other, "meanwhile", "value");
 
-        Datastore rebuilt = cluster.start(victim);
+        MemberStore rebuilt = cluster.start(victim);
 
         assertThat(get(rebuilt.checkLinearizable())).isEqualTo(revision);
         cluster.awaitEqual();
@@ -152,7 +152,7 @@ class RebuildTest {
     }
 
     private static void divergeUnderLoad(int victim) throws Exception {
-        Datastore store = cluster.member(victim);
+        MemberStore store = cluster.member(victim);
         long rebuilt = DatastoreAccess.node(store).integrity().rebuilds();
         Writers writers = new Writers(cluster, 4);
         writers.awaitAcknowledged(50);
@@ -207,14 +207,14 @@ class RebuildTest {
         Path kept = Files.copy(database, temp.resolve("kept.db"));
         change(database);
         cluster.startAll();
-        Datastore sound = cluster.member((victim + 1) % LoopbackCluster.SIZE);
+        MemberStore sound = cluster.member((victim + 1) % LoopbackCluster.SIZE);
         long revision = put(sound, "after", "1");
         // without the third member's hashes, the leader would at first name the wrong member
         await(
                 "the write on all members",
                 () -> cluster.members().stream()
                         .allMatch(member -> member.status().revision() >= revision));
-        for (Datastore member : cluster.members()) {
+        for (MemberStore member : cluster.members()) {
             if (!member.status().replication().isLeader()) {
                 get(DatastoreAccess.node(member).integrity().check().reportToLeader());
             }
@@ -243,13 +243,13 @@ class RebuildTest {
     @Test
     void removingDivergedMemberClearsAlarmAndAllowsRejoin() throws Exception {
         try (GrowingCluster two = new GrowingCluster(temp.resolve("growing"), settings -> {})) {
-            Datastore first = two.start("n1");
-            Datastore second = two.addVoter("n2", 2);
+            MemberStore first = two.start("n1");
+            MemberStore second = two.addVoter("n2", 2);
             await("the cluster's version", () -> second.version().isAtLeast(0, Release.THIS.minor()));
             put(first, "before", "1");
             two.stop("n2");
             change(two.directory("n2").resolve("db/quorlite.db"));
-            Datastore other = two.start("n2");
+            MemberStore other = two.start("n2");
             put(first, "after", "1");
             await("alarm", () -> {
                 tick(List.of(first, other));
@@ -285,8 +285,8 @@ class RebuildTest {
     }
 
     /** Runs the members' periodic scrub and hash check immediately. */
-    private static void tick(List<Datastore> members) {
-        for (Datastore member : members) {
+    private static void tick(List<MemberStore> members) {
+        for (MemberStore member : members) {
             DatastoreAccess.node(member).integrity().scrub().scheduleSlice();
             DatastoreAccess.node(member).integrity().check().tick();
         }
@@ -296,7 +296,7 @@ class RebuildTest {
     private static void awaitRebuilt(int victim) throws Exception {
         long id = cluster.member(victim).status().replication().memberId();
         Alarm corrupt = new Alarm(id, Alarm.Type.CORRUPT);
-        Datastore other = cluster.member((victim + 1) % LoopbackCluster.SIZE);
+        MemberStore other = cluster.member((victim + 1) % LoopbackCluster.SIZE);
         await("alarm", () -> {
             tick();
             return other.alarms().all().contains(corrupt);
@@ -383,19 +383,19 @@ class RebuildTest {
         }
         // The healthy member forgets the hash of the others' last entry, as it does after some more entries.
         DatastoreAccess.node(cluster.member(healthy)).integrity().trail().restart(1, 0);
-        List<CompletableFuture<Datastore>> starts = new ArrayList<>();
+        List<CompletableFuture<MemberStore>> starts = new ArrayList<>();
         for (int member : corrupt) {
             flip(temp.resolve("n" + member + "/db/quorlite.db"), key);
             starts.add(CompletableFuture.supplyAsync(() -> startUnchecked(member), task -> new Thread(task).start()));
         }
 
-        for (CompletableFuture<Datastore> start : starts) {
+        for (CompletableFuture<MemberStore> start : starts) {
             assertThat(DatastoreAccess.node(get(start)).state().isCorrupt()).isFalse();
         }
         cluster.awaitEqual();
     }
 
-    private static Datastore startUnchecked(int member) {
+    private static MemberStore startUnchecked(int member) {
         try {
             return cluster.start(member);
         } catch (IOException e) {

@@ -2,10 +2,10 @@ package io.quorlite.internal.integrity.repair;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.LoopbackCluster;
-import io.quorlite.datastore.QuorumLoss;
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.datastore.internal.QuorumLoss;
 import io.quorlite.internal.kv.state.StoreState;
 import io.quorlite.internal.kvstore.SqliteStores;
 import java.nio.file.Path;
@@ -45,7 +45,7 @@ class ScrubTest {
     @Test
     void singleNodeReportsEveryCorruptRow(@TempDir Path directory) throws Exception {
         DatastoreConfig config = DatastoreConfig.inDirectory(directory);
-        try (Datastore store = Datastore.open(config)) {
+        try (MemberStore store = MemberStore.open(config)) {
             for (int i = 0; i < 5; i++) {
                 LoopbackCluster.put(store, "key" + i, "value");
             }

@@ -2,10 +2,12 @@ package io.quorlite.internal.kv.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreAccess;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.ScriptedReplication;
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.datastore.internal.replication.CommittedEntry;
+import io.quorlite.datastore.internal.replication.Replica;
 import io.quorlite.internal.command.Command;
 import io.quorlite.internal.command.CommandCodec;
 import io.quorlite.internal.command.Proposal;
@@ -14,8 +16,6 @@ import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
 import io.quorlite.mvcc.Op;
 import io.quorlite.mvcc.Txn;
-import io.quorlite.replication.CommittedEntry;
-import io.quorlite.replication.Replica;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -39,7 +39,7 @@ final class ApplyBatchTest {
     private Path directory = Path.of("");
 
     private final ScriptedReplication log = new ScriptedReplication();
-    private Datastore store;
+    private MemberStore store;
     private Replica replica;
     private long index;
 

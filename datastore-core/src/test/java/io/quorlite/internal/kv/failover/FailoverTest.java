@@ -2,15 +2,15 @@ package io.quorlite.internal.kv.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreAccess;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.ScriptedReplication;
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.datastore.internal.replication.CommittedEntry;
 import io.quorlite.internal.node.MemberNode;
 import io.quorlite.jdbc.session.Condition;
 import io.quorlite.jdbc.session.SessionException;
 import io.quorlite.jdbc.session.internal.remote.RecoveredOutcome;
-import io.quorlite.replication.CommittedEntry;
 import io.quorlite.testing.Full;
 import java.nio.file.Path;
 import java.util.List;
@@ -55,7 +55,7 @@ class FailoverTest {
     @Test
     @Full
     void missingReceiptProvesNothingAfterSnapshot(@TempDir Path temp) throws Exception {
-        try (Datastore store = DatastoreAccess.open(
+        try (MemberStore store = DatastoreAccess.open(
                 DatastoreConfig.builder(temp.resolve("data")).build(),
                 (config, identity, directory) -> new ScriptedReplication())) {
             MemberNode node = DatastoreAccess.node(store);

@@ -3,6 +3,7 @@ package io.quorlite.internal.kv.proposal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.datastore.ScriptedReplication;
+import io.quorlite.datastore.internal.replication.ReplicationException;
 import io.quorlite.internal.command.Command;
 import io.quorlite.internal.command.Proposal;
 import io.quorlite.internal.kv.failover.Failover;
@@ -12,7 +13,6 @@ import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.Op;
 import io.quorlite.mvcc.Txn;
 import io.quorlite.mvcc.TxnResult;
-import io.quorlite.replication.ReplicationException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

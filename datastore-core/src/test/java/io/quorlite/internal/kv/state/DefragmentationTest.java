@@ -3,10 +3,10 @@ package io.quorlite.internal.kv.state;
 import static io.quorlite.testing.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.DefragmentResult;
 import io.quorlite.datastore.ReadLevel;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
 import io.quorlite.mvcc.KeyValue;
@@ -34,11 +34,11 @@ final class DefragmentationTest {
     @TempDir
     Path directory;
 
-    private Datastore store;
+    private MemberStore store;
 
     @BeforeEach
     void fillAndDelete() throws IOException {
-        store = Datastore.open(DatastoreConfig.inDirectory(directory));
+        store = MemberStore.open(DatastoreConfig.inDirectory(directory));
         all(i -> store.put(Op.Put.of(key(i), Bytes.wrap(new byte[500]))));
         all(i -> i % 2 == 0
                 ? CompletableFuture.completedFuture(null)

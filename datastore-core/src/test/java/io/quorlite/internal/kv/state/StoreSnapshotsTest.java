@@ -9,11 +9,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.contentOf;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreAccess;
 import io.quorlite.datastore.GrowingCluster;
 import io.quorlite.datastore.LoopbackCluster;
 import io.quorlite.datastore.TestSqlClient;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.node.StoreReplica;
 import io.quorlite.members.Release;
 import io.quorlite.mvcc.Bytes;
@@ -50,14 +50,14 @@ class StoreSnapshotsTest {
     @Full
     void joiningMemberReceivesAllDatabasesUnderLoad() throws Exception {
         try (GrowingCluster cluster = new GrowingCluster(temp, settings -> {})) {
-            Datastore first = cluster.start("n1");
+            MemberStore first = cluster.start("n1");
             begin(first);
             get(first.databases().create("empty"));
             try (TestSqlClient client = new TestSqlClient(() -> first)) {
                 client.awaitMore(50);
                 get(first.compactLog());
 
-                Datastore second = cluster.addVoter("n2", 2);
+                MemberStore second = cluster.addVoter("n2", 2);
 
                 client.awaitMore(50);
                 requireNumbers(client.end(), List.of(first, second));
@@ -76,7 +76,7 @@ class StoreSnapshotsTest {
         try (LoopbackCluster cluster = new LoopbackCluster(
                         temp, settings -> settings.snapshotEntries(50).logTailEntries(10))
                 .startAll()) {
-            Callable<Datastore> leader = () -> cluster.member(cluster.leader());
+            Callable<MemberStore> leader = () -> cluster.member(cluster.leader());
             begin(leader.call());
             try (TestSqlClient client = new TestSqlClient(leader)) {
                 int lagging = cluster.follower();
@@ -85,7 +85,7 @@ class StoreSnapshotsTest {
                 cluster.awaitEqual();
                 cluster.stop(lagging);
                 client.awaitMore(200);
-                for (Datastore store : cluster.members()) {
+                for (MemberStore store : cluster.members()) {
                     get(store.compactLog());
                 }
                 client.awaitMore(20);
@@ -114,7 +114,7 @@ class StoreSnapshotsTest {
         try (LoopbackCluster cluster = new LoopbackCluster(temp, settings -> {})) {
             List<CompletableFuture<String>> formats = new ArrayList<>();
             for (int i = 0; i < LoopbackCluster.SIZE; i++) {
-                Datastore member = cluster.start(i);
+                MemberStore member = cluster.start(i);
                 Path file = temp.resolve("n" + i + "/VERSION");
                 CompletableFuture<String> format = new CompletableFuture<>();
                 formats.add(format);
@@ -124,7 +124,7 @@ class StoreSnapshotsTest {
                     }
                 });
             }
-            Datastore leader = cluster.member(cluster.leader());
+            MemberStore leader = cluster.member(cluster.leader());
             await("the cluster's version", () -> leader.version().isAtLeast(0, Release.THIS.minor()));
             // This change calls any listener that was registered only after the version was applied.
             get(leader.system().commit(SystemTxn.put("test", Bytes.utf8("x"))));
@@ -139,7 +139,7 @@ class StoreSnapshotsTest {
     @Full
     void databaseAheadOfKeysSkipsEntriesItAlreadyHas() throws Exception {
         try (LoopbackCluster cluster = new LoopbackCluster(temp, settings -> {}).startAll()) {
-            Callable<Datastore> leader = () -> cluster.member(cluster.leader());
+            Callable<MemberStore> leader = () -> cluster.member(cluster.leader());
             begin(leader.call());
             int behind = cluster.follower();
             awaitDatabase(cluster.member(behind));
@@ -156,7 +156,7 @@ class StoreSnapshotsTest {
             Files.delete(databases.resolve("1.db")); // as if the member had never had the file
             Files.writeString(databases.resolve("2.db.copy"), "half of one that these keys know nothing of");
 
-            Datastore member = cluster.start(behind);
+            MemberStore member = cluster.start(behind);
 
             repeat(leader, "app", "INSERT INTO numbers VALUES (5)");
             awaitDatabase(member);
@@ -169,7 +169,7 @@ class StoreSnapshotsTest {
     @Test
     void rejectsTruncatedOrCorruptSnapshotAndReplacesNothing() throws Exception {
         try (GrowingCluster cluster = new GrowingCluster(temp, settings -> {})) {
-            Datastore store = cluster.start("n1");
+            MemberStore store = cluster.start("n1");
             begin(store);
             StoreReplica replica = DatastoreAccess.node(store).replica();
             replica.copyTo(temp.resolve("copy"));
@@ -200,7 +200,7 @@ class StoreSnapshotsTest {
     @Test
     void corruptSqlDatabaseDoesNotMarkKeysAsCorrupt() throws Exception {
         try (GrowingCluster cluster = new GrowingCluster(temp, settings -> {})) {
-            Datastore whole = cluster.start("n1");
+            MemberStore whole = cluster.start("n1");
             begin(whole);
             repeat(
                     () -> whole,
@@ -213,7 +213,7 @@ class StoreSnapshotsTest {
                 file.seek(file.length() / 2);
                 file.write(new byte[8192]);
             }
-            Datastore store = cluster.start("n1");
+            MemberStore store = cluster.start("n1");
 
             assertThatThrownBy(() -> DatastoreAccess.node(store).replica().copyTo(temp.resolve("copy")))
                     .isInstanceOf(IOException.class)
@@ -226,18 +226,18 @@ class StoreSnapshotsTest {
         }
     }
 
-    private static void begin(Datastore store) throws Exception {
+    private static void begin(MemberStore store) throws Exception {
         await("the cluster's version", () -> store.version().isAtLeast(0, Release.THIS.minor()));
         get(store.databases().create("app"));
         repeat(() -> store, "app", "CREATE TABLE numbers (n INTEGER PRIMARY KEY)");
     }
 
-    private static void awaitDatabase(Datastore store) throws Exception {
+    private static void awaitDatabase(MemberStore store) throws Exception {
         await("the database", () -> DatastoreAccess.database(store, "app") != null);
     }
 
-    private static void requireNumbers(int count, List<Datastore> members) throws Exception {
-        for (Datastore member : members) {
+    private static void requireNumbers(int count, List<MemberStore> members) throws Exception {
+        for (MemberStore member : members) {
             assertThat(values(member, "app", COUNT)).containsExactly((long) count);
         }
     }

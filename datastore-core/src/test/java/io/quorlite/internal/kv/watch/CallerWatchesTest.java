@@ -2,10 +2,10 @@ package io.quorlite.internal.kv.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.auth.AuthChange;
-import io.quorlite.auth.AuthException;
-import io.quorlite.auth.AuthState;
-import io.quorlite.auth.Caller;
+import io.quorlite.datastore.internal.auth.AuthChange;
+import io.quorlite.datastore.internal.auth.AuthException;
+import io.quorlite.datastore.internal.auth.AuthState;
+import io.quorlite.datastore.internal.auth.Caller;
 import io.quorlite.internal.system.SystemTable;
 import io.quorlite.mvcc.KeyRange;
 import io.quorlite.system.SystemRecord;

@@ -2,13 +2,14 @@ package io.quorlite.internal.kv.write;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreAccess;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.datastore.Disks;
 import io.quorlite.datastore.FailureKinds;
 import io.quorlite.datastore.ScriptedReplication;
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.datastore.internal.replication.CommittedEntry;
 import io.quorlite.internal.kvstore.Store;
 import io.quorlite.internal.mvcc.Revision;
 import io.quorlite.internal.node.MemberEnvironment;
@@ -17,7 +18,6 @@ import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
 import io.quorlite.mvcc.Op;
 import io.quorlite.mvcc.Txn;
-import io.quorlite.replication.CommittedEntry;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -71,7 +71,7 @@ class ChangeCountTest {
     @Test
     void rejectsTransactionWithMoreChangesThanOneRevisionHolds(@TempDir Path directory) throws IOException {
         ScriptedReplication log = new ScriptedReplication();
-        try (Datastore store = DatastoreAccess.open(
+        try (MemberStore store = DatastoreAccess.open(
                 DatastoreConfig.builder(directory).build(),
                 (settings, identity, data) -> log,
                 Disks.unlimited(

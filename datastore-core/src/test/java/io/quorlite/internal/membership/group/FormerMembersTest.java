@@ -4,19 +4,19 @@ import static io.quorlite.datastore.LoopbackCluster.get;
 import static io.quorlite.testing.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.datastore.ClusterMembers;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreAccess;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.SystemRecords;
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.datastore.internal.MembershipControl;
+import io.quorlite.datastore.internal.QuorumGuard;
+import io.quorlite.datastore.internal.replication.MemberChange;
 import io.quorlite.internal.membership.roles.MemberAttributes;
 import io.quorlite.internal.raft.memory.MemoryGroup;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.replication.Member;
-import io.quorlite.replication.MemberChange;
 import io.quorlite.replication.MemberProgress;
 import io.quorlite.replication.PeerAddress;
-import io.quorlite.roles.QuorumGuard;
 import io.quorlite.system.SystemRecord;
 import io.quorlite.system.SystemTxn;
 import io.quorlite.system.SystemTxn.Change;
@@ -47,7 +47,7 @@ class FormerMembersTest {
     private final MemoryGroup group = new MemoryGroup(LongStream.rangeClosed(1, 3)
             .mapToObj(id -> new Member(id, "n" + id, new PeerAddress("127.0.0.1", (int) id), false))
             .toList());
-    private final List<Datastore> running = new ArrayList<>();
+    private final List<MemberStore> running = new ArrayList<>();
 
     @BeforeEach
     void open() throws Exception {
@@ -56,7 +56,7 @@ class FormerMembersTest {
             DatastoreConfig config = DatastoreConfig.builder(temp.resolve("n" + id))
                     .name("n" + id)
                     .build();
-            Datastore store = DatastoreAccess.open(config, (settings, identity, directory) -> group.member(memberId));
+            MemberStore store = DatastoreAccess.open(config, (settings, identity, directory) -> group.member(memberId));
             running.add(store);
             store.membership().clearWithMember(former -> keysOf(store.system(), former));
         }
@@ -83,16 +83,16 @@ class FormerMembersTest {
                 .toList();
     }
 
-    private Datastore member(int number) {
+    private MemberStore member(int number) {
         return running.get(number - 1);
     }
 
     @AfterEach
     void close() {
-        running.forEach(Datastore::close);
+        running.forEach(MemberStore::close);
     }
 
-    private static boolean hasAnything(Datastore store, long id) {
+    private static boolean hasAnything(MemberStore store, long id) {
         return !store.system().list(KEYS + id + "/").isEmpty()
                 || store.system().get(MemberAttributes.recordName(id)).isPresent();
     }
@@ -140,7 +140,7 @@ class FormerMembersTest {
     @Test
     void quorumGuardChecksEveryActionThatTakesVoterAway() {
         group.report(new MemberProgress(2, 0, 400, false));
-        ClusterMembers members = member(1).membership();
+        MembershipControl members = member(1).membership();
 
         for (QuorumGuard.Action action : QuorumGuard.Action.values()) {
             assertThat(members.refusal(action, 3, Duration.ofSeconds(1)))

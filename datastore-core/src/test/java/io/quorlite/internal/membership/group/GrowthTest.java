@@ -6,14 +6,14 @@ import static io.quorlite.testing.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorlite.datastore.ClusterMembers;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.datastore.DatastoreException.Kind;
 import io.quorlite.datastore.FailureKinds;
 import io.quorlite.datastore.GrowingCluster;
 import io.quorlite.datastore.ReadLevel;
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.datastore.internal.MembershipControl;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
 import io.quorlite.mvcc.KeyValue;
@@ -51,13 +51,13 @@ class GrowthTest {
     @Test
     void singleNodeWithoutPeerPortKeepsDataAndGrowsToFiveUnderLoad() throws Exception {
         try (GrowingCluster cluster = new GrowingCluster(temp, settings -> {})) {
-            try (Datastore plain = cluster.open("n1", cluster.config("n1").build())) {
+            try (MemberStore plain = cluster.open("n1", cluster.config("n1").build())) {
                 put(plain, "before", "1");
                 assertThat(FailureKinds.kindOf(
                                 plain.membership().addLearner(new Member(2, "n2", cluster.address("n2"), true))))
                         .isEqualTo(Kind.MEMBERSHIP);
             }
-            Datastore first = cluster.start("n1");
+            MemberStore first = cluster.start("n1");
             assertThat(first.members()).extracting(Member::name).containsExactly("n1");
             get(first.checkLinearizable());
             AtomicBoolean stop = new AtomicBoolean();
@@ -76,7 +76,7 @@ class GrowthTest {
             cluster.awaitEqual();
             assertThat(acknowledged).hasSizeGreaterThan(10);
             for (String name : List.of("n1", "n3", "n5")) {
-                Datastore store = cluster.member(name);
+                MemberStore store = cluster.member(name);
                 assertThat(get(store.range(Op.Range.of(KeyRange.all()), ReadLevel.LINEARIZABLE))
                                 .kvs())
                         .extracting(KeyValue::key)
@@ -91,7 +91,7 @@ class GrowthTest {
     }
 
     /** Writes until stopped. The leader does not change in this test, so any failed write fails the test. */
-    private static void writeUntil(AtomicBoolean stop, Datastore store, List<String> acknowledged) {
+    private static void writeUntil(AtomicBoolean stop, MemberStore store, List<String> acknowledged) {
         for (int i = 0; !stop.get(); i++) {
             try {
                 put(store, "during-" + i, "x");
@@ -137,7 +137,7 @@ class GrowthTest {
 
             for (int start = 0; start < 2; start++) {
                 cluster.stop("n2");
-                Datastore unconfirmed = cluster.open(
+                MemberStore unconfirmed = cluster.open(
                         "n2",
                         cluster.config("n2")
                                 .peerAdvertise(moved)
@@ -159,7 +159,7 @@ class GrowthTest {
                             .anyMatch(member -> member.peerAddress().equals(moved)));
             // A restarted member still knows the new address, although the member was added with the old one.
             cluster.stop("n1");
-            Datastore again = cluster.start("n1");
+            MemberStore again = cluster.start("n1");
             assertThat(again.members()).extracting(Member::peerAddress).contains(moved);
             assertThat(GrowingCluster.retried(() -> put(again, "a", "1"))).isEqualTo(2);
         }
@@ -169,14 +169,14 @@ class GrowthTest {
     void joiningMemberInstallsSnapshotAfterLogCompaction() throws Exception {
         try (GrowingCluster cluster = new GrowingCluster(
                 temp, settings -> settings.snapshotEntries(50).logTailEntries(10))) {
-            Datastore first = cluster.start("n1");
+            MemberStore first = cluster.start("n1");
             for (int i = 0; i < 300; i++) {
                 put(first, "key-" + i % 20, "value-" + i);
             }
             get(first.compactLog());
             get(first.compactLog());
 
-            Datastore second = cluster.addVoter("n2", 2);
+            MemberStore second = cluster.addVoter("n2", 2);
             await("a vote", () -> GrowingCluster.voters(second).size() == 2);
             assertThat(GrowingCluster.retried(() -> put(second, "after", "1"))).isEqualTo(302);
 
@@ -194,7 +194,7 @@ class GrowthTest {
         try (GrowingCluster cluster = new GrowingCluster(
                 temp,
                 settings -> settings.snapshotEntries(50).logTailEntries(10).peerSecurity(security))) {
-            Datastore first = cluster.start("n1");
+            MemberStore first = cluster.start("n1");
             for (int i = 0; i < 120; i++) {
                 put(first, "key-" + i, "value");
             }
@@ -213,7 +213,7 @@ class GrowthTest {
     void joiningMemberNeitherCampaignsNorServesUntilAdded() throws Exception {
         try (GrowingCluster cluster = new GrowingCluster(temp, settings -> {})) {
             cluster.start("n1");
-            Datastore newcomer = cluster.invite("n2", 2);
+            MemberStore newcomer = cluster.invite("n2", 2);
 
             assertThat(FailureKinds.kindOf(newcomer.checkLinearizable())).isIn(Kind.NO_LEADER, Kind.TIMEOUT);
             ReplicationStatus status = newcomer.status().replication();
@@ -233,14 +233,14 @@ class GrowthTest {
     void invitationRequiresPeerAddressAndUnusedDirectory() throws Exception {
         DatastoreConfig.Builder invited =
                 DatastoreConfig.builder(temp.resolve("x")).name("x").invitation(new DatastoreConfig.Invitation(1, 2));
-        assertThatThrownBy(() -> Datastore.open(invited.build()))
+        assertThatThrownBy(() -> MemberStore.open(invited.build()))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("address");
 
         try (GrowingCluster cluster = new GrowingCluster(temp, settings -> {})) {
             cluster.start("n1");
             cluster.stop("n1");
-            assertThatThrownBy(() -> Datastore.open(cluster.config("n1")
+            assertThatThrownBy(() -> MemberStore.open(cluster.config("n1")
                             .peerAdvertise(cluster.address("n1"))
                             .invitation(new DatastoreConfig.Invitation(1, 2))
                             .build()))
@@ -252,7 +252,7 @@ class GrowthTest {
     @Test
     void rejectsNewMemberWithDuplicateNameAddressOrId() throws Exception {
         try (GrowingCluster cluster = new GrowingCluster(temp, settings -> {})) {
-            ClusterMembers members = cluster.start("n1").membership();
+            MembershipControl members = cluster.start("n1").membership();
             cluster.leader();
             cluster.addLearner("n2", 2);
             PeerAddress free = cluster.address("free");
@@ -267,7 +267,7 @@ class GrowthTest {
         }
     }
 
-    private static void assertRefused(ClusterMembers members, Member newcomer, String reason) {
+    private static void assertRefused(MembershipControl members, Member newcomer, String reason) {
         assertThatThrownBy(() -> get(members.addLearner(newcomer)))
                 .isInstanceOf(ExecutionException.class)
                 .hasMessageContaining(reason);
@@ -276,9 +276,9 @@ class GrowthTest {
     @Test
     void leaderReportsProgressAndUnreachableMembers() throws Exception {
         try (GrowingCluster cluster = new GrowingCluster(temp, settings -> {})) {
-            Datastore first = cluster.start("n1");
+            MemberStore first = cluster.start("n1");
             cluster.leader();
-            Datastore second = cluster.addLearner("n2", 2);
+            MemberStore second = cluster.addLearner("n2", 2);
             put(first, "a", "1");
 
             cluster.awaitCaughtUp(2);
@@ -295,7 +295,7 @@ class GrowthTest {
         }
     }
 
-    private static MemberProgress progress(Datastore leader, long memberId) {
+    private static MemberProgress progress(MemberStore leader, long memberId) {
         return leader.membership().progress().stream()
                 .filter(each -> each.memberId() == memberId)
                 .findFirst()
@@ -315,7 +315,7 @@ class GrowthTest {
                 GrowingCluster.retried(() -> get(cluster.member(name).checkLinearizable()));
             }
 
-            Datastore leftover = cluster.open(
+            MemberStore leftover = cluster.open(
                     "n2",
                     cluster.config("n2")
                             .peerAdvertise(cluster.address("n2"))
@@ -327,7 +327,7 @@ class GrowthTest {
             assertThat(cluster.member("n3").members())
                     .extracting(Member::peerAddress)
                     .contains(moved);
-            for (Datastore side : List.of(leftover, cluster.member("n3"))) {
+            for (MemberStore side : List.of(leftover, cluster.member("n3"))) {
                 await("the reason", () -> side.impairments().toString().contains("member update 2"));
             }
         }
@@ -343,7 +343,7 @@ class GrowthTest {
             PeerAddress moved = cluster.address("elsewhere");
             GrowingCluster.retried(() -> get(cluster.member("n1").memberOrders().move(2, moved)));
             cluster.stop("n2");
-            Datastore second =
+            MemberStore second =
                     cluster.open("n2", cluster.config("n2").peerAdvertise(moved).build());
             GrowingCluster.retried(() -> put(second, "a", "1"));
             await(
@@ -351,7 +351,7 @@ class GrowthTest {
                     () -> Files.notExists(cluster.directory("n2").resolve("raft/moves")));
             cluster.stop("n1");
 
-            Datastore third = cluster.start("n3");
+            MemberStore third = cluster.start("n3");
 
             GrowingCluster.retried(() -> put(third, "b", "2"));
             assertThat(third.members()).extracting(Member::peerAddress).contains(moved);
@@ -372,7 +372,7 @@ class GrowthTest {
                             .build());
             cluster.stop("n2");
 
-            Datastore returned = cluster.start("n2");
+            MemberStore returned = cluster.start("n2");
 
             GrowingCluster.retried(() -> put(returned, "a", "1"));
             cluster.awaitEqual();

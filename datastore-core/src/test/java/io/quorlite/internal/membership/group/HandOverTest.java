@@ -4,9 +4,9 @@ import static io.quorlite.datastore.LoopbackCluster.put;
 import static io.quorlite.testing.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.GrowingCluster;
 import io.quorlite.datastore.LoopbackCluster;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
@@ -44,7 +44,7 @@ class HandOverTest {
                     () -> cluster.member(leader).membership().progress().stream()
                             .anyMatch(each -> each.silentMillis() > 600 && each.silentMillis() < Long.MAX_VALUE));
             long term = cluster.member(leader).status().replication().term();
-            Datastore successor = cluster.member(online);
+            MemberStore successor = cluster.member(online);
 
             LoopbackCluster.get(cluster.member(leader).transferLeadership(0));
 
@@ -93,7 +93,7 @@ class HandOverTest {
                 reporter.publishEntry(
                         "longest pause of writes, ms", String.valueOf(TimeUnit.NANOSECONDS.toMillis(pauseMax.get())));
                 cluster.start(leader);
-                Datastore back = cluster.member(leader);
+                MemberStore back = cluster.member(leader);
                 GrowingCluster.retried(() -> LoopbackCluster.get(back.checkLinearizable()));
             }
             stop.set(true);

@@ -6,10 +6,10 @@ import static io.quorlite.testing.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreException.Kind;
 import io.quorlite.datastore.FailureKinds;
 import io.quorlite.datastore.GrowingCluster;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.Op;
 import io.quorlite.replication.Member;
@@ -37,7 +37,7 @@ class RemovalTest {
     @Test
     void removedFollowerStopsAndCannotReopenItsDirectory() throws Exception {
         try (GrowingCluster cluster = three()) {
-            Datastore gone = cluster.member("n3");
+            MemberStore gone = cluster.member("n3");
             CompletableFuture<Void> terminated = gone.terminated();
             long term = cluster.leader().status().replication().term();
 
@@ -68,7 +68,7 @@ class RemovalTest {
             remove(cluster, 3);
             long term = cluster.leader().status().replication().term();
 
-            Datastore back = cluster.start("n3"); // its own log still lists it as a voter
+            MemberStore back = cluster.start("n3"); // its own log still lists it as a voter
 
             assertThatThrownBy(() -> get(back.terminated())).hasCauseInstanceOf(RemovedFromClusterException.class);
             TimeUnit.SECONDS.sleep(2); // a few election timeouts
@@ -80,7 +80,7 @@ class RemovalTest {
     @Test
     void removesLearnersAndDeadMembersIdempotently() throws Exception {
         try (GrowingCluster cluster = three()) {
-            Datastore learner = cluster.addLearner("n4", 4);
+            MemberStore learner = cluster.addLearner("n4", 4);
             remove(cluster, 4);
             assertThatThrownBy(() -> get(learner.terminated())).hasCauseInstanceOf(RemovedFromClusterException.class);
             cluster.stop("n4");
@@ -102,7 +102,7 @@ class RemovalTest {
     @Test
     void leaderIsRemovedOnlyAfterTransferringLeadership() throws Exception {
         try (GrowingCluster cluster = three()) {
-            Datastore leader = cluster.leader();
+            MemberStore leader = cluster.leader();
             long id = GrowingCluster.id(leader);
             assertThatThrownBy(() -> get(leader.membership().remove(id)))
                     .hasMessageContaining("transfer leadership first");
@@ -120,7 +120,7 @@ class RemovalTest {
     @Test
     void rejectsRemovalThatWouldLoseQuorum() throws Exception {
         try (GrowingCluster cluster = three()) {
-            Datastore leader = cluster.leader();
+            MemberStore leader = cluster.leader();
             List<Long> others = othersThan(leader);
             String dead = name(leader, others.get(0));
             cluster.stop(dead);
@@ -141,7 +141,7 @@ class RemovalTest {
     @Test
     void justStoppedVoterDoesNotCountForQuorum() throws Exception {
         try (GrowingCluster cluster = three()) {
-            Datastore leader = cluster.leader();
+            MemberStore leader = cluster.leader();
             List<Long> others = othersThan(leader);
             cluster.stop(name(leader, others.get(0)));
 
@@ -171,7 +171,7 @@ class RemovalTest {
                 cluster.stop("n" + id);
             }
 
-            Datastore last = cluster.leader();
+            MemberStore last = cluster.leader();
             assertThat(put(last, "alone", "1")).isEqualTo(7);
             assertThat(GrowingCluster.voters(last)).containsExactly("n1");
             assertThatThrownBy(() -> get(last.membership().remove(GrowingCluster.id(last))))
@@ -183,14 +183,14 @@ class RemovalTest {
         }
     }
 
-    private static List<Long> othersThan(Datastore member) {
+    private static List<Long> othersThan(MemberStore member) {
         return member.members().stream()
                 .map(Member::id)
                 .filter(id -> id != GrowingCluster.id(member))
                 .toList();
     }
 
-    private static String name(Datastore store, long id) {
+    private static String name(MemberStore store, long id) {
         return store.members().stream()
                 .filter(member -> member.id() == id)
                 .map(Member::name)

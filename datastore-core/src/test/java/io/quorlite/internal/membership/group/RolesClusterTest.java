@@ -6,13 +6,13 @@ import static io.quorlite.datastore.LoopbackCluster.put;
 import static io.quorlite.testing.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreAccess;
 import io.quorlite.datastore.GrowingCluster;
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.datastore.internal.Role;
 import io.quorlite.internal.membership.MemberRecords;
 import io.quorlite.internal.membership.roles.MemberAttributes;
 import io.quorlite.replication.Member;
-import io.quorlite.roles.Role;
 import io.quorlite.roles.RoleTargets;
 import io.quorlite.system.SystemTxn;
 import io.quorlite.testing.Full;
@@ -58,7 +58,7 @@ class RolesClusterTest {
     }
 
     /** Returns each member's role by name, according to the Raft configuration and the system records. */
-    private static Map<String, Role> roles(Datastore store) {
+    private static Map<String, Role> roles(MemberStore store) {
         Map<String, Role> roles = new TreeMap<>();
         for (Member member : store.members()) {
             MemberAttributes attributes = new MemberRecords(store.system()).of(member.id());
@@ -108,7 +108,7 @@ class RolesClusterTest {
             });
 
             put(cluster.member("n1"), "after", "1");
-            Datastore back = cluster.start(lost);
+            MemberStore back = cluster.start(lost);
             get(back.system().sync());
             cluster.awaitEqual();
             awaitRoles(cluster, "[SPARE, STANDBY, VOTER, VOTER, VOTER]");
@@ -126,7 +126,7 @@ class RolesClusterTest {
             await("another voter", () -> voters(cluster.leader()).equals(List.of("n2", "n3", "n4")));
 
             put(cluster.member("n2"), "b", "2");
-            Datastore back = cluster.start("n1");
+            MemberStore back = cluster.start("n1");
             await("a standby", () -> roles(cluster.leader()).get("n1") == Role.STANDBY);
             get(back.system().sync());
             cluster.awaitEqual();
@@ -153,7 +153,7 @@ class RolesClusterTest {
             awaitRoles(cluster, "[STANDBY, VOTER, VOTER, VOTER]");
             int written = 0;
             for (String name : List.of("n1", "n2", "n3", "n4")) {
-                Datastore stopping = cluster.member(name);
+                MemberStore stopping = cluster.member(name);
                 get(stopping.handOver(Duration.ofSeconds(20)));
                 assertThat(voters(stopping)).doesNotContain(name).hasSize(3);
                 // A follower can apply a configuration before the leader does.
@@ -176,7 +176,7 @@ class RolesClusterTest {
     }
 
     @SafetyVerdict
-    private static void assertRevision(Datastore store, long expected) throws Exception {
+    private static void assertRevision(MemberStore store, long expected) throws Exception {
         assertThat(get(store.checkLinearizable())).isEqualTo(expected);
     }
 }

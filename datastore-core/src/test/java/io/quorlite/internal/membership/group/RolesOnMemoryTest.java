@@ -5,17 +5,17 @@ import static io.quorlite.datastore.LoopbackCluster.put;
 import static io.quorlite.testing.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreAccess;
 import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.datastore.internal.Role;
+import io.quorlite.datastore.internal.RoleMember;
 import io.quorlite.internal.membership.MemberRecords;
 import io.quorlite.internal.membership.roles.MemberAttributes;
 import io.quorlite.internal.raft.memory.MemoryGroup;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.MemberProgress;
 import io.quorlite.replication.PeerAddress;
-import io.quorlite.roles.Role;
-import io.quorlite.roles.RoleMember;
 import io.quorlite.roles.RoleTargets;
 import io.quorlite.system.SystemTxn;
 import java.nio.file.Path;
@@ -38,20 +38,20 @@ class RolesOnMemoryTest {
     private final MemoryGroup group = new MemoryGroup(LongStream.rangeClosed(1, 4)
             .mapToObj(id -> new Member(id, "n" + id, new PeerAddress("127.0.0.1", (int) id), id > 3))
             .toList());
-    private final TreeMap<Long, Datastore> running = new TreeMap<>();
+    private final TreeMap<Long, MemberStore> running = new TreeMap<>();
 
-    private Datastore open(long id) throws Exception {
+    private MemberStore open(long id) throws Exception {
         DatastoreConfig config = DatastoreConfig.builder(temp.resolve("n" + id))
                 .name("n" + id)
                 .roleTargets(new RoleTargets(3, 1))
                 .build();
-        Datastore store = DatastoreAccess.open(config, (settings, identity, directory) -> group.member(id));
+        MemberStore store = DatastoreAccess.open(config, (settings, identity, directory) -> group.member(id));
         running.put(id, store);
         return store;
     }
 
-    private Datastore member(long id) {
-        Datastore store = running.get(id);
+    private MemberStore member(long id) {
+        MemberStore store = running.get(id);
         if (store == null) {
             throw new IllegalStateException("member " + id + " does not run");
         }
@@ -65,7 +65,7 @@ class RolesOnMemoryTest {
 
     @AfterEach
     void close() {
-        running.values().forEach(Datastore::close);
+        running.values().forEach(MemberStore::close);
     }
 
     private List<Long> voters() {
@@ -77,7 +77,7 @@ class RolesOnMemoryTest {
 
     @Test
     void leaderAssignsStandbyAndSeesNewRoleTargets() throws Exception {
-        Datastore leader = open(1);
+        MemberStore leader = open(1);
         for (long id = 2; id <= 4; id++) {
             open(id);
         }
@@ -95,7 +95,7 @@ class RolesOnMemoryTest {
 
     @Test
     void handOverTransfersLeadershipAndThenVoterRole() throws Exception {
-        Datastore first = open(1);
+        MemberStore first = open(1);
         for (long id = 2; id <= 4; id++) {
             open(id);
         }
@@ -107,7 +107,7 @@ class RolesOnMemoryTest {
         assertThat(voters()).containsExactly(2L, 3L, 4L);
         assertThat(put(first, "b", "2")).isEqualTo(3); // the member keeps serving
         stop(1);
-        Datastore again = open(1);
+        MemberStore again = open(1);
         await("the end of stopping", () -> !attributes(again, 1).stopping());
         await("a standby", () -> attributes(again, 1).label() == Role.STANDBY);
         assertThat(voters()).containsExactly(2L, 3L, 4L);
@@ -115,7 +115,7 @@ class RolesOnMemoryTest {
 
     @Test
     void handOverTransfersOnlyLeadershipIfNoReplacementExists() throws Exception {
-        Datastore first = open(1);
+        MemberStore first = open(1);
         open(2);
         open(3);
         group.report(new MemberProgress(4, 0, Long.MAX_VALUE, false));
@@ -136,7 +136,7 @@ class RolesOnMemoryTest {
 
     @Test
     void handOverCompletesAtTimeout() throws Exception {
-        Datastore first = open(1);
+        MemberStore first = open(1);
         for (long id = 2; id <= 4; id++) {
             open(id);
         }
@@ -147,7 +147,7 @@ class RolesOnMemoryTest {
         assertThat(first.status().replication().isLeader()).isFalse();
     }
 
-    private static MemberAttributes attributes(Datastore store, long id) {
+    private static MemberAttributes attributes(MemberStore store, long id) {
         return new MemberRecords(store.system()).of(id);
     }
 }

@@ -1,7 +1,7 @@
 package io.quorlite.internal.membership.roles;
 
-import io.quorlite.roles.Role;
-import io.quorlite.roles.RoleMember;
+import io.quorlite.datastore.internal.Role;
+import io.quorlite.datastore.internal.RoleMember;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -2,8 +2,8 @@ package io.quorlite.internal.membership.roles;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.roles.Role;
-import io.quorlite.roles.RoleMember;
+import io.quorlite.datastore.internal.Role;
+import io.quorlite.datastore.internal.RoleMember;
 import io.quorlite.roles.RoleTargets;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.ShareOfTries;

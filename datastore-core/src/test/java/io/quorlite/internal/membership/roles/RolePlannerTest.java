@@ -2,7 +2,7 @@ package io.quorlite.internal.membership.roles;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.roles.RoleMember;
+import io.quorlite.datastore.internal.RoleMember;
 import io.quorlite.roles.RoleTargets;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -3,8 +3,8 @@ package io.quorlite.internal.membership.roles;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorlite.datastore.internal.Role;
 import io.quorlite.mvcc.Bytes;
-import io.quorlite.roles.Role;
 import io.quorlite.roles.RoleTargets;
 import org.junit.jupiter.api.Test;
 

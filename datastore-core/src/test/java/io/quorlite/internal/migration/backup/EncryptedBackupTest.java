@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorlite.backup.DamagedBackupException;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.backup.BackupFiles;
 import io.quorlite.internal.backup.BackupMetadata;
 import io.quorlite.internal.backup.Passphrase;
@@ -49,7 +49,7 @@ class EncryptedBackupTest {
         backup = folder.resolve("backup.db");
         encrypted = folder.resolve("backup.enc");
         passphrase = passphrase("correct horse battery staple");
-        try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(folder.resolve("data")))) {
+        try (MemberStore store = MemberStore.open(DatastoreConfig.inDirectory(folder.resolve("data")))) {
             store.put(Op.Put.of(Bytes.utf8("key"), Bytes.utf8(SECRET))).get(30, TimeUnit.SECONDS);
             store.put(Op.Put.of(Bytes.utf8("long"), Bytes.wrap(new byte[300_000])))
                     .get(30, TimeUnit.SECONDS);

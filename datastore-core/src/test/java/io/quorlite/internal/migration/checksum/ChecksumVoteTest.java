@@ -7,10 +7,10 @@ import static io.quorlite.testing.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreAccess;
 import io.quorlite.datastore.GrowingCluster;
 import io.quorlite.datastore.LoopbackCluster;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.sql.pages.DatabaseHeader;
 import io.quorlite.internal.sql.storage.SqlFile;
 import io.quorlite.testing.Full;
@@ -63,7 +63,7 @@ class ChecksumVoteTest {
     @Test
     void corruptLeaderNeitherWinsATieNorKeepsItsValue() throws Exception {
         corrupt(0);
-        Datastore corrupt = cluster.start(0);
+        MemberStore corrupt = cluster.start(0);
         cluster.start(1);
         GrowingCluster.retried(() -> get(leader().transferLeadership(GrowingCluster.id(corrupt))));
         await(
@@ -86,7 +86,7 @@ class ChecksumVoteTest {
                 file.writeInt(77);
             }
         }
-        List<Datastore> members = cluster.startAll().members();
+        List<MemberStore> members = cluster.startAll().members();
 
         assertConvertedAndIdentical();
         assertThat(members)
@@ -94,7 +94,7 @@ class ChecksumVoteTest {
     }
 
     private void awaitConverted() throws Exception {
-        for (Datastore store : cluster.members()) {
+        for (MemberStore store : cluster.members()) {
             await(
                     "the conversion",
                     () -> !Objects.requireNonNull(DatastoreAccess.database(store, "app"))
@@ -116,7 +116,7 @@ class ChecksumVoteTest {
     }
 
     private void assertBalances() throws Exception {
-        for (Datastore store : cluster.members()) {
+        for (MemberStore store : cluster.members()) {
             assertThat(awaitValues(store, "app", BALANCE)).containsExactly("EUR 1000");
         }
     }
@@ -127,7 +127,7 @@ class ChecksumVoteTest {
         Files.writeString(file(member), content.replace("EUR 1000", "EUR 9000"), StandardCharsets.ISO_8859_1);
     }
 
-    private Datastore leader() throws Exception {
+    private MemberStore leader() throws Exception {
         return cluster.member(cluster.leader());
     }
 

@@ -5,7 +5,7 @@ import io.quorlite.internal.command.SqlEntry;
 import io.quorlite.internal.command.SqlStatement;
 import io.quorlite.internal.command.SqlTransaction;
 import io.quorlite.internal.sql.common.CommitGroupPosition;
-import io.quorlite.internal.sql.statement.CommitGroupTable;
+import io.quorlite.internal.sql.common.CommitGroupTable;
 import io.quorlite.internal.sql.write.Replicas;
 import io.quorlite.internal.sql.write.WritableReplica;
 import java.sql.SQLException;

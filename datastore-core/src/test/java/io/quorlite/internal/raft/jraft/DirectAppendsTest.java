@@ -2,7 +2,7 @@ package io.quorlite.internal.raft.jraft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.replication.ReplicationException.Kind;
+import io.quorlite.datastore.internal.replication.ReplicationException.Kind;
 import io.quorlite.sofajraft.Node;
 import io.quorlite.sofajraft.Status;
 import io.quorlite.sofajraft.core.NodeImpl;

@@ -2,7 +2,7 @@ package io.quorlite.internal.raft.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.replication.ReplicationException.Kind;
+import io.quorlite.datastore.internal.replication.ReplicationException.Kind;
 import io.quorlite.sofajraft.Status;
 import io.quorlite.sofajraft.error.RaftError;
 import org.junit.jupiter.params.ParameterizedTest;

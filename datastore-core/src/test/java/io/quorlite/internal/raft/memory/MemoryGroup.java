@@ -1,12 +1,12 @@
 package io.quorlite.internal.raft.memory;
 
-import io.quorlite.replication.CommittedEntry;
+import io.quorlite.datastore.internal.replication.CommittedEntry;
+import io.quorlite.datastore.internal.replication.MemberChange;
+import io.quorlite.datastore.internal.replication.Replica;
+import io.quorlite.datastore.internal.replication.ReplicationException;
+import io.quorlite.datastore.internal.replication.ReplicationException.Kind;
 import io.quorlite.replication.Member;
-import io.quorlite.replication.MemberChange;
 import io.quorlite.replication.MemberProgress;
-import io.quorlite.replication.Replica;
-import io.quorlite.replication.ReplicationException;
-import io.quorlite.replication.ReplicationException.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;

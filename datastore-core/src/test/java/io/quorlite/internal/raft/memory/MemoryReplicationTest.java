@@ -3,13 +3,13 @@ package io.quorlite.internal.raft.memory;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorlite.replication.CommittedEntry;
-import io.quorlite.replication.DatabaseCopy;
+import io.quorlite.datastore.internal.replication.CommittedEntry;
+import io.quorlite.datastore.internal.replication.DatabaseCopy;
+import io.quorlite.datastore.internal.replication.ProposalListener;
+import io.quorlite.datastore.internal.replication.Replica;
+import io.quorlite.datastore.internal.replication.ReplicationException;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.PeerAddress;
-import io.quorlite.replication.ProposalListener;
-import io.quorlite.replication.Replica;
-import io.quorlite.replication.ReplicationException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -2,6 +2,7 @@ package io.quorlite.internal.raft.snapshot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorlite.datastore.internal.replication.DatabaseCopy;
 import io.quorlite.internal.membership.IdleReplica;
 import io.quorlite.internal.raft.Trio;
 import io.quorlite.internal.raft.membership.MemberRegistry;
@@ -10,7 +11,6 @@ import io.quorlite.internal.raft.state.FatalFailures;
 import io.quorlite.internal.raft.transport.AddressBook;
 import io.quorlite.internal.raft.transport.PeerTransport;
 import io.quorlite.internal.raft.transport.PeerTransportConfig;
-import io.quorlite.replication.DatabaseCopy;
 import io.quorlite.replication.Member;
 import io.quorlite.testing.Polling;
 import io.quorlite.testing.RealTime;

@@ -2,10 +2,10 @@ package io.quorlite.internal.raft.stall;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorlite.datastore.internal.replication.Impairment.Kind;
 import io.quorlite.internal.membership.roles.Responsiveness;
 import io.quorlite.internal.raft.stall.StallDetector.ApplySample;
 import io.quorlite.internal.raft.stall.StallDetector.LogSample;
-import io.quorlite.replication.Impairment.Kind;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.Set;

@@ -10,15 +10,15 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
-import io.quorlite.datastore.QuorumLoss;
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.datastore.internal.QuorumGuard;
+import io.quorlite.datastore.internal.QuorumLoss;
+import io.quorlite.datastore.internal.Role;
+import io.quorlite.datastore.internal.replication.Impairment;
 import io.quorlite.internal.membership.MemberRecords;
 import io.quorlite.internal.membership.roles.MemberAttributes;
 import io.quorlite.internal.support.FileTrees;
-import io.quorlite.replication.Impairment;
-import io.quorlite.roles.QuorumGuard;
-import io.quorlite.roles.Role;
 import io.quorlite.roles.RoleTargets;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.Hunt;
@@ -283,7 +283,7 @@ class CombinedFaultsTest {
         leader.store().close();
         assertThatThrownBy(leader::start).hasMessageContaining("the cluster has lost committed writes");
         QuorumLoss.forceNewGroup(leader.config.directory(), 7);
-        try (Datastore survivor = Datastore.open(DatastoreConfig.builder(leader.config.directory())
+        try (MemberStore survivor = MemberStore.open(DatastoreConfig.builder(leader.config.directory())
                 .name(leader.config.name())
                 .clusterToken(leader.config.clusterToken())
                 .build())) {

@@ -2,10 +2,15 @@ package io.quorlite.internal.raft.swarm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreAccess;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.ReadLevel;
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.datastore.internal.replication.CommittedEntry;
+import io.quorlite.datastore.internal.replication.ProposalListener;
+import io.quorlite.datastore.internal.replication.Replica;
+import io.quorlite.datastore.internal.replication.Replication;
+import io.quorlite.datastore.internal.replication.ReplicationException;
 import io.quorlite.internal.command.Command;
 import io.quorlite.internal.command.CommandCodec;
 import io.quorlite.internal.command.PageChunk;
@@ -23,11 +28,6 @@ import io.quorlite.mvcc.KeyRange;
 import io.quorlite.mvcc.Op;
 import io.quorlite.mvcc.OpResult;
 import io.quorlite.mvcc.RangeResult;
-import io.quorlite.replication.CommittedEntry;
-import io.quorlite.replication.ProposalListener;
-import io.quorlite.replication.Replica;
-import io.quorlite.replication.Replication;
-import io.quorlite.replication.ReplicationException;
 import io.quorlite.replication.ReplicationStatus;
 import io.quorlite.testing.Polling;
 import io.quorlite.testing.SafetyVerdict;
@@ -68,7 +68,7 @@ final class FaultyMember {
     private final FaultyNetwork network;
     private final int ringSlots;
     private volatile CompletableFuture<Void> resumed = CompletableFuture.completedFuture(null);
-    private volatile Datastore store;
+    private volatile MemberStore store;
     private volatile long id;
     private volatile boolean powerless;
 
@@ -125,7 +125,7 @@ final class FaultyMember {
     }
 
     /** Returns the store of the latest start, which may be closed. */
-    Datastore store() {
+    MemberStore store() {
         return store;
     }
 

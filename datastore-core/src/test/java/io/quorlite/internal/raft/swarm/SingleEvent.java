@@ -3,8 +3,8 @@ package io.quorlite.internal.raft.swarm;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertAll;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreAccess;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.testing.Polling;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -130,7 +130,7 @@ final class SingleEvent {
             }
         }
         TimeUnit.MILLISECONDS.sleep(random.nextInt(1_000, 2_000));
-        Datastore witness = cluster.others(victim).get(0).store();
+        MemberStore witness = cluster.others(victim).get(0).store();
         witness.grantLease(1, TTL.toSeconds()).get();
         inject(threads, victim);
         for (int seconds = 0; seconds < 45; seconds++) {

@@ -1,7 +1,7 @@
 package io.quorlite.internal.raft.swarm;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreAccess;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.testing.Polling;
 import java.io.IOException;
@@ -276,7 +276,7 @@ final class Swarm {
 
     private void act(Action chosen, FaultyMember member) throws IOException {
         FaultyMember any = oneOf(cluster.members);
-        Datastore leader = cluster.findLeader().orElse(member).store();
+        MemberStore leader = cluster.findLeader().orElse(member).store();
         note(chosen + " " + (chosen == Action.TRANSFER ? any : member));
         switch (chosen) {
             case TRANSFER_TO_ANY -> action = leader.transferLeadership(0);

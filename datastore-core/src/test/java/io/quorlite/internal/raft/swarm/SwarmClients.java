@@ -3,8 +3,8 @@ package io.quorlite.internal.raft.swarm;
 import static io.quorlite.internal.raft.swarm.FaultyMember.succeeds;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.ReadLevel;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
 import io.quorlite.mvcc.Op;
@@ -105,7 +105,7 @@ final class SwarmClients implements AutoCloseable {
         }
     }
 
-    private Datastore anyStore(SplittableRandom random) {
+    private MemberStore anyStore(SplittableRandom random) {
         return members.get(random.nextInt(members.size())).store();
     }
 

@@ -2,7 +2,7 @@ package io.quorlite.internal.raft.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.counts.PeerCounts;
+import io.quorlite.datastore.internal.PeerCounts;
 import io.quorlite.testing.Polling;
 import io.quorlite.testing.RealTime;
 import java.time.Duration;

@@ -4,11 +4,11 @@ import static io.quorlite.testing.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreAccess;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.LoopbackCluster;
 import io.quorlite.datastore.TestSqlClient;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.backup.online.PreRestoreData;
 import io.quorlite.internal.node.SqlParts;
 import io.quorlite.testing.Full;
@@ -63,11 +63,11 @@ class HungWriterTest {
         return new LoopbackCluster(folder, config -> configure(config, timeout)).startAll();
     }
 
-    private FutureTask<Long> hang(Datastore leader) throws Exception {
+    private FutureTask<Long> hang(MemberStore leader) throws Exception {
         return hang(leader, () -> value(leader, WRITE));
     }
 
-    private FutureTask<Long> hang(Datastore leader, Callable<Long> client) throws Exception {
+    private FutureTask<Long> hang(MemberStore leader, Callable<Long> client) throws Exception {
         try (Connection connection = leader.databases().dataSource("app").getConnection();
                 Statement statement = connection.createStatement()) {
             statement.execute("CREATE TABLE t(a)");
@@ -77,7 +77,7 @@ class HungWriterTest {
         return call;
     }
 
-    private static long value(Datastore member, String sql) throws SQLException {
+    private static long value(MemberStore member, String sql) throws SQLException {
         try (Connection connection = member.databases().dataSource("app").getConnection();
                 Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery(sql)) {
@@ -86,8 +86,8 @@ class HungWriterTest {
         }
     }
 
-    private Datastore open(Duration timeout) throws IOException {
-        return Datastore.open(configure(DatastoreConfig.builder(folder.resolve("data")), timeout)
+    private MemberStore open(Duration timeout) throws IOException {
+        return MemberStore.open(configure(DatastoreConfig.builder(folder.resolve("data")), timeout)
                 .build());
     }
 
@@ -97,7 +97,7 @@ class HungWriterTest {
         return task;
     }
 
-    private static boolean isReported(Datastore member) {
+    private static boolean isReported(MemberStore member) {
         return member.databases().status().get(0).lacksRoom();
     }
 
@@ -111,7 +111,7 @@ class HungWriterTest {
     void leaderReportsHungWriterTransfersLeadershipAndRecovers() throws Exception {
         try (LoopbackCluster cluster = start(Duration.ofSeconds(1))) {
             int first = cluster.leader();
-            Datastore hung = cluster.member(first);
+            MemberStore hung = cluster.member(first);
             FutureTask<Long> write = hang(hung);
             try {
                 await("a paused database", () -> isReported(hung));
@@ -134,7 +134,7 @@ class HungWriterTest {
     void followerFetchesSnapshotIfItsWriterKeepsHanging() throws Exception {
         try (LoopbackCluster cluster = start(Duration.ofSeconds(1))) {
             int first = cluster.leader();
-            Datastore hung = cluster.member(first);
+            MemberStore hung = cluster.member(first);
             FutureTask<Long> write = hang(hung);
             try {
                 await("another leader", () -> cluster.leader() != first);
@@ -160,7 +160,7 @@ class HungWriterTest {
     void leaderGivesUpReplicaWhoseWalAHungReadRetains() throws Exception {
         try (LoopbackCluster cluster = start(Duration.ofSeconds(10))) {
             int first = cluster.leader();
-            Datastore hung = cluster.member(first);
+            MemberStore hung = cluster.member(first);
             FutureTask<Long> read = hang(hung, () -> execute(hung, "SELECT hang() FROM sqlite_schema"));
             try {
                 Statement query = Objects.requireNonNull(running.get());
@@ -190,7 +190,7 @@ class HungWriterTest {
     void deposedLeaderDoesNotBlockItsTimerOnHungWriter() throws Exception {
         try (LoopbackCluster cluster = start(Duration.ofMinutes(10))) {
             int first = cluster.leader();
-            Datastore hung = cluster.member(first);
+            MemberStore hung = cluster.member(first);
             FutureTask<Long> write = hang(hung);
             try {
                 cluster.stop((first + 1) % LoopbackCluster.SIZE);
@@ -214,11 +214,11 @@ class HungWriterTest {
     void snapshotReplacesDatabaseAndHungWriterCannotChangeIt() throws Exception {
         try (LoopbackCluster cluster = start(Duration.ofSeconds(1))) {
             int first = cluster.leader();
-            Datastore hung = cluster.member(first);
+            MemberStore hung = cluster.member(first);
             FutureTask<Long> write = hang(hung);
             try {
                 await("another leader", () -> cluster.leader() != first);
-                Datastore leader = cluster.member(cluster.leader());
+                MemberStore leader = cluster.member(cluster.leader());
                 value(leader, "INSERT INTO t VALUES (10) RETURNING a");
                 installSnapshot(leader, hung);
                 await("the thread that waits for the statement", () -> isAnyThreadIn("closeAfterReturn"));
@@ -238,7 +238,7 @@ class HungWriterTest {
     }
 
     /** Replaces the SQL databases of a follower in an idle cluster. */
-    private void installSnapshot(Datastore leader, Datastore follower) throws Exception {
+    private void installSnapshot(MemberStore leader, MemberStore follower) throws Exception {
         Path copy = folder.resolve("snapshot");
         long index = DatastoreAccess.node(leader)
                 .sql()
@@ -255,7 +255,7 @@ class HungWriterTest {
 
     @Test
     void memberReportsHungReadServesOtherClientsAndCloses() throws Exception {
-        try (Datastore store = open(Duration.ofSeconds(1))) {
+        try (MemberStore store = open(Duration.ofSeconds(1))) {
             FutureTask<Long> read = hang(store, () -> execute(store, "SELECT hang() FROM sqlite_schema"));
             try {
                 Objects.requireNonNull(running.get()).cancel();
@@ -274,7 +274,7 @@ class HungWriterTest {
     @Test
     void memberReportsHungReplayAndCloses() throws Exception {
         passes.set(1);
-        try (Datastore store = open(Duration.ofSeconds(1))) {
+        try (MemberStore store = open(Duration.ofSeconds(1))) {
             // The timeout of the endless statement makes SQLite roll back the first one too.
             FutureTask<Long> write = hang(
                     store,
@@ -294,7 +294,7 @@ class HungWriterTest {
         assertThat(rowsAfterReopening()).isZero();
     }
 
-    private long execute(Datastore member, String... statements) throws SQLException {
+    private long execute(MemberStore member, String... statements) throws SQLException {
         try (Connection connection = member.databases().dataSource("app").getConnection();
                 Statement statement = connection.createStatement()) {
             running.set(statement);
@@ -305,7 +305,7 @@ class HungWriterTest {
         }
     }
 
-    private void assertClosesButStaysLocked(Datastore store) throws Exception {
+    private void assertClosesButStaysLocked(MemberStore store) throws Exception {
         inBackground(Executors.callable(store::close)).get(30, TimeUnit.SECONDS);
         assertThatThrownBy(() -> open(Duration.ofSeconds(1))).hasMessageContaining("in use");
         await("the thread that waits for the statement", () -> isAnyThreadIn("closeAfterReturn"));
@@ -313,14 +313,14 @@ class HungWriterTest {
 
     private long rowsAfterReopening() throws Exception {
         await("the release of the directory", () -> !isAnyThreadIn("closeAfterReturn"));
-        try (Datastore store = open(Duration.ofMinutes(1))) {
+        try (MemberStore store = open(Duration.ofMinutes(1))) {
             return value(store, "SELECT count(*) FROM t");
         }
     }
 
     @Test
     void singleNodeReportsHungWriterAndStillServesReads() throws Exception {
-        try (Datastore store = open(Duration.ofSeconds(1))) {
+        try (MemberStore store = open(Duration.ofSeconds(1))) {
             FutureTask<Long> write = hang(store);
             try {
                 await("a paused database", () -> isReported(store));
@@ -336,7 +336,7 @@ class HungWriterTest {
 
     @Test
     void restoreReplacesDatabaseAndSavesUndoFileAfterHungWriterReturns() throws Exception {
-        try (Datastore store = open(Duration.ofSeconds(1))) {
+        try (MemberStore store = open(Duration.ofSeconds(1))) {
             Path backup = folder.resolve("backup.db");
             execute(store, "CREATE TABLE early(a)");
             store.backup(backup);
@@ -367,7 +367,7 @@ class HungWriterTest {
 
     @Test
     void droppedDatabaseCanBeRecreatedWhileItsWriterHangs() throws Exception {
-        try (Datastore store = open(Duration.ofSeconds(1))) {
+        try (MemberStore store = open(Duration.ofSeconds(1))) {
             FutureTask<Long> write = hang(store);
             try {
                 await("a paused database", () -> isReported(store));
@@ -383,7 +383,7 @@ class HungWriterTest {
 
     @Test
     void memberClosesBeforeHungWritersTimeOut() throws Exception {
-        try (Datastore store = open(Duration.ofMinutes(10))) {
+        try (MemberStore store = open(Duration.ofMinutes(10))) {
             FutureTask<Long> write = hang(store);
             try {
                 for (String name : List.of("b", "c", "d")) {

@@ -7,8 +7,8 @@ import static io.quorlite.testing.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.LoopbackCluster;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.members.Release;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
@@ -55,11 +55,11 @@ class LargeTransactionTest {
         cluster.close();
     }
 
-    private Datastore leader() throws Exception {
+    private MemberStore leader() throws Exception {
         return cluster.member(cluster.leader());
     }
 
-    private static Connection insertRows(Datastore member) throws SQLException {
+    private static Connection insertRows(MemberStore member) throws SQLException {
         Connection connection = member.databases().dataSource("app").getConnection();
         connection.setAutoCommit(false);
         Random random = new Random(1);
@@ -80,7 +80,7 @@ class LargeTransactionTest {
             connection.commit();
         }
 
-        for (Datastore member : cluster.members()) {
+        for (MemberStore member : cluster.members()) {
             assertThat(awaitValues(member, "app", "SELECT count(*) FROM t")).containsExactly((long) ROWS);
         }
         for (int member = 0; member < LoopbackCluster.SIZE; member++) {

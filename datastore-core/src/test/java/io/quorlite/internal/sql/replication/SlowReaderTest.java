@@ -5,8 +5,8 @@ import static io.quorlite.datastore.LoopbackCluster.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.Polling;
@@ -31,11 +31,11 @@ class SlowReaderTest {
     @TempDir
     Path temp;
 
-    private Datastore store;
+    private MemberStore store;
 
     @BeforeEach
     void open() throws Exception {
-        store = Datastore.open(DatastoreConfig.builder(temp).name("one").build());
+        store = MemberStore.open(DatastoreConfig.builder(temp).name("one").build());
         get(store.databases().create("app"));
         run(store, "app", "CREATE TABLE t(a INTEGER PRIMARY KEY, b)");
         run(

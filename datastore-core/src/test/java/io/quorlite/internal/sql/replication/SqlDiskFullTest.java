@@ -9,10 +9,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorlite.datastore.DatabaseStatus;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreAccess;
 import io.quorlite.datastore.Disks;
 import io.quorlite.datastore.LoopbackCluster;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.node.RaftLog;
 import io.quorlite.internal.storage.disk.Volume;
 import io.quorlite.members.Release;
@@ -63,8 +63,8 @@ class SqlDiskFullTest {
 
     private final FakeVolume small = new FakeVolume();
     private final FakeVolume large = new FakeVolume();
-    private final List<Datastore> stores = new CopyOnWriteArrayList<>();
-    private final Callable<Datastore> leader = this::leader;
+    private final List<MemberStore> stores = new CopyOnWriteArrayList<>();
+    private final Callable<MemberStore> leader = this::leader;
     private LoopbackCluster cluster;
     private int victim;
 
@@ -89,7 +89,7 @@ class SqlDiskFullTest {
 
     @AfterEach
     void close() {
-        stores.forEach(Datastore::close);
+        stores.forEach(MemberStore::close);
     }
 
     @Test
@@ -116,7 +116,7 @@ class SqlDiskFullTest {
     }
 
     private void assertServesAllElse() throws Exception {
-        Datastore member = stores.get(victim);
+        MemberStore member = stores.get(victim);
         put(member, "key", "value");
         repeat(leader, "other", "INSERT INTO t(b) VALUES ('small')");
         assertThat(values(member, "other", "SELECT DISTINCT b FROM t")).containsExactly("small");
@@ -131,14 +131,14 @@ class SqlDiskFullTest {
                 .orElseThrow();
     }
 
-    private Datastore open(int member, Volume volume) throws Exception {
+    private MemberStore open(int member, Volume volume) throws Exception {
         return DatastoreAccess.open(cluster.config(member).build(), RaftLog::create, Disks.on(volume));
     }
 
-    private Datastore leader() throws Exception {
-        Datastore[] found = {null};
+    private MemberStore leader() throws Exception {
+        MemberStore[] found = {null};
         await("a leader", () -> {
-            for (Datastore store : stores) {
+            for (MemberStore store : stores) {
                 if (store.status().replication().isLeader()) {
                     found[0] = store;
                 }

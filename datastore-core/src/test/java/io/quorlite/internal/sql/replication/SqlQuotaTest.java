@@ -6,8 +6,8 @@ import static io.quorlite.datastore.LoopbackCluster.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.jdbc.session.SessionException;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -29,7 +29,7 @@ class SqlQuotaTest {
     @TempDir
     Path temp;
 
-    private Datastore store;
+    private MemberStore store;
 
     @BeforeEach
     void open() throws Exception {
@@ -40,8 +40,8 @@ class SqlQuotaTest {
         }
     }
 
-    private Datastore opened() throws Exception {
-        return Datastore.open(
+    private MemberStore opened() throws Exception {
+        return MemberStore.open(
                 DatastoreConfig.builder(temp).name("one").sqlQuotaBytes(4 * MIB).build());
     }
 

@@ -2,10 +2,10 @@ package io.quorlite.internal.sql.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreAccess;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.ScriptedReplication;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.membership.roles.Fitness;
 import io.quorlite.internal.node.MemberNode;
 import io.quorlite.internal.sql.storage.SqlDatabase.Environment;
@@ -36,7 +36,7 @@ class SqlRebuildStepsTest {
     Path temp;
 
     private final Group group = new Group();
-    private Datastore store;
+    private MemberStore store;
     private SqlDatabases databases;
 
     /** A scripted group of three voters and a learner. */

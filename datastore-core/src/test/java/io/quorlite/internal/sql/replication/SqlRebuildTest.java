@@ -7,10 +7,10 @@ import static io.quorlite.datastore.TestSqlClient.values;
 import static io.quorlite.testing.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreAccess;
 import io.quorlite.datastore.LoopbackCluster;
 import io.quorlite.datastore.TestSqlClient;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.members.Release;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
@@ -37,7 +37,7 @@ class SqlRebuildTest {
     Path temp;
 
     private LoopbackCluster cluster;
-    private final Callable<Datastore> leader = () -> cluster.member(cluster.leader());
+    private final Callable<MemberStore> leader = () -> cluster.member(cluster.leader());
 
     @BeforeEach
     void start() throws Exception {
@@ -62,7 +62,7 @@ class SqlRebuildTest {
 
             repeat(leader, "app", "DELETE FROM numbers WHERE n = 2");
 
-            Datastore member = cluster.member(victim);
+            MemberStore member = cluster.member(victim);
             await(
                     "word of it",
                     () -> member.databases().status().get(0).needsCopy()
@@ -85,7 +85,7 @@ class SqlRebuildTest {
     void divergedLeaderTransfersLeadershipAndLosesNoWrite() throws Exception {
         int victim = cluster.leader();
         loseRow(victim, 2);
-        Datastore wrong = cluster.member(victim);
+        MemberStore wrong = cluster.member(victim);
         await("the lead of the member that is wrong", () -> {
             if (!wrong.status().replication().isLeader()) {
                 DatastoreAccess.node(leader.call())
@@ -113,7 +113,7 @@ class SqlRebuildTest {
 
     /** Deletes a row directly from a member's database file, to simulate a hardware fault. */
     private void loseRow(int member, int number) throws Exception {
-        for (Datastore each : cluster.members()) {
+        for (MemberStore each : cluster.members()) {
             await(
                     "all rows",
                     () -> DatastoreAccess.database(each, "app") != null
@@ -131,7 +131,7 @@ class SqlRebuildTest {
     }
 
     private void requireEqual(String query, Object value) throws Exception {
-        for (Datastore member : cluster.members()) {
+        for (MemberStore member : cluster.members()) {
             assertThat(values(member, "app", query).get(0)).hasToString(value.toString());
         }
     }

@@ -13,10 +13,10 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.quorlite.backup.Backup;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreAccess;
 import io.quorlite.datastore.GrowingCluster;
-import io.quorlite.datastore.QuorumLoss;
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.datastore.internal.QuorumLoss;
 import io.quorlite.internal.backup.BackupFiles;
 import io.quorlite.internal.kvstore.ClusterReassignment;
 import io.quorlite.internal.sql.storage.SqlFile;
@@ -52,10 +52,10 @@ class SqlRecoveryTest {
     @Full
     void survivorRebuildsMissingDatabaseFromLog() throws Exception {
         try (GrowingCluster cluster = new GrowingCluster(temp, settings -> {})) {
-            Datastore first = cluster.start("n1");
+            MemberStore first = cluster.start("n1");
             cluster.addVoter("n2", 2);
             begin(first);
-            Datastore left = cluster.member("n2");
+            MemberStore left = cluster.member("n2");
             await(
                     "the rows",
                     () -> DatastoreAccess.database(left, "app") != null
@@ -66,10 +66,10 @@ class SqlRecoveryTest {
 
             QuorumLoss.forceNewGroup(cluster.directory("n2"), 77);
 
-            Datastore survivor = cluster.open("n2", cluster.config("n2").build());
+            MemberStore survivor = cluster.open("n2", cluster.config("n2").build());
             repeat(() -> survivor, "app", "INSERT INTO t VALUES (3)");
             assertThat(values(survivor, "app", "SELECT a FROM t ORDER BY a")).containsExactly(1L, 2L, 3L);
-            Datastore joined = cluster.addVoter("n3", 3);
+            MemberStore joined = cluster.addVoter("n3", 3);
             assertThat(awaitValues(joined, "app", "SELECT a FROM t ORDER BY a")).containsExactly(1L, 2L, 3L);
         }
     }
@@ -82,13 +82,13 @@ class SqlRecoveryTest {
     void forceNewGroupKeepsDatabasesThatAreAheadOfLog() throws Exception {
         try (GrowingCluster cluster = new GrowingCluster(temp, settings -> {})) {
             Path directory = cluster.directory("n1");
-            Datastore first = cluster.start("n1");
+            MemberStore first = cluster.start("n1");
             begin(first);
             get(first.databases().create("new"));
             cluster.stop("n1");
             copy(directory.resolve("raft"), temp.resolve("kept/raft"));
             copy(directory.resolve("db/quorlite.db"), temp.resolve("kept/quorlite.db"));
-            Datastore killed = cluster.start("n1");
+            MemberStore killed = cluster.start("n1");
             repeat(() -> killed, "app", "INSERT INTO t VALUES (3)");
             repeat(() -> killed, "new", "CREATE TABLE t AS SELECT 5 AS a");
             cluster.stop("n1");
@@ -97,7 +97,7 @@ class SqlRecoveryTest {
 
             QuorumLoss.forceNewGroup(directory, 77);
 
-            Datastore survivor = cluster.open("n1", cluster.config("n1").build());
+            MemberStore survivor = cluster.open("n1", cluster.config("n1").build());
             repeat(() -> survivor, "app", "INSERT INTO t VALUES (4)");
             repeat(() -> survivor, "new", "INSERT INTO t VALUES (6)");
             assertThat(values(survivor, "app", "SELECT a FROM t ORDER BY a")).containsExactly(1L, 2L, 3L, 4L);
@@ -138,7 +138,7 @@ class SqlRecoveryTest {
             try (StoppedDirectory stopped = StoppedDirectory.open(cluster.directory("n1"))) {
                 stopped.saveRollbackCopy(kept);
             }
-            Datastore newer = cluster.start("n1");
+            MemberStore newer = cluster.start("n1");
             await("a leader", () -> newer.status().replication().isLeader());
             get(newer.databases().create("later"));
             repeat(() -> newer, "later", "CREATE TABLE t AS SELECT 5 AS a");
@@ -149,7 +149,7 @@ class SqlRecoveryTest {
                 assertThat(stopped.restoreRollbackCopy(kept)).isTrue();
             }
 
-            Datastore back = cluster.start("n1");
+            MemberStore back = cluster.start("n1");
             repeat(() -> back, "app", "INSERT INTO t VALUES (4)");
             assertThat(values(back, "app", "SELECT a FROM t ORDER BY a")).containsExactly(1L, 2L, 3L, 4L);
             assertThat(values(back, "later", "SELECT a FROM t")).containsExactly(5L);
@@ -160,7 +160,7 @@ class SqlRecoveryTest {
     void singleNodeWithLostDatabaseServesOthersAndSuggestsRemedy() throws Exception {
         try (GrowingCluster cluster =
                 new GrowingCluster(temp, settings -> settings.snapshotEntries(5).logTailEntries(0))) {
-            Datastore before = cluster.start("n1");
+            MemberStore before = cluster.start("n1");
             begin(before);
             for (int i = 0; i < 10; i++) {
                 put(before, "key", "" + i);
@@ -170,7 +170,7 @@ class SqlRecoveryTest {
             cluster.stop("n1");
             Files.delete(cluster.directory("n1").resolve("db/sql/1.db"));
 
-            Datastore store = cluster.start("n1");
+            MemberStore store = cluster.start("n1");
 
             put(store, "key", "value");
             await("word of it", () -> store.databases().status().get(0).needsCopy());
@@ -201,7 +201,7 @@ class SqlRecoveryTest {
     }
 
     /** Runs 20 repair ticks and returns how often the member logged that no other voter can send a snapshot. */
-    private static long countNoVoterWarnings(Datastore store) throws Exception {
+    private static long countNoVoterWarnings(MemberStore store) throws Exception {
         Logger logger = (Logger) LoggerFactory.getLogger(SqlRebuild.class);
         ListAppender<ILoggingEvent> said = new ListAppender<>();
         said.start();
@@ -229,7 +229,7 @@ class SqlRecoveryTest {
         }
     }
 
-    private static void begin(Datastore store) throws Exception {
+    private static void begin(MemberStore store) throws Exception {
         await("the cluster's version", () -> store.version().isAtLeast(0, Release.THIS.minor()));
         get(store.databases().create("app"));
         repeat(() -> store, "app", "CREATE TABLE t(a INTEGER PRIMARY KEY)");

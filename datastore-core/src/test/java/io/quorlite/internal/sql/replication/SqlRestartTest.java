@@ -9,11 +9,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorlite.datastore.Databases.Export;
 import io.quorlite.datastore.DatabasesTest;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreAccess;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.LoopbackCluster;
-import io.quorlite.datastore.QuorumLoss;
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.datastore.internal.QuorumLoss;
 import io.quorlite.internal.raft.log.LogOptions;
 import io.quorlite.internal.raft.log.SegmentedLogStorage;
 import io.quorlite.jdbc.session.Condition;
@@ -59,7 +59,7 @@ class SqlRestartTest {
         Path running = temp.resolve("running");
         earlier = temp.resolve("earlier");
         later = temp.resolve("later");
-        try (Datastore store = open(running)) {
+        try (MemberStore store = open(running)) {
             get(store.databases().create("app"));
             get(store.databases().create("idle"));
             DatabasesTest.run(store, "idle", "CREATE TABLE t(a)");
@@ -92,7 +92,7 @@ class SqlRestartTest {
     void killedMemberKnowsThatItsAppliedSqlEntriesAreCommitted() throws Exception {
         Path killed = temp.resolve("killed");
         long before;
-        try (Datastore store = open(later)) {
+        try (MemberStore store = open(later)) {
             insert(store, 1);
             before = DatastoreAccess.node(store).replica().appliedIndex();
             insert(store, 1);
@@ -121,7 +121,7 @@ class SqlRestartTest {
     /** An operator who installed the wrong key-value database must still be able to put the right one back. */
     @Test
     void refusedStartDeletesNoSqlDatabase() throws Exception {
-        try (Datastore store = open(later)) {
+        try (MemberStore store = open(later)) {
             await("a leader", () -> store.status().replication().isLeader());
             LoopbackCluster.put(store, "key", "value");
             // A background write during a compaction keeps the segment, from which a start would rebuild the database.
@@ -144,7 +144,7 @@ class SqlRestartTest {
     @Test
     void rebuildsLostKeysIfCompactedLogStillHasItsFirstSegment() throws Exception {
         long revision;
-        try (Datastore store = Datastore.open(
+        try (MemberStore store = MemberStore.open(
                 DatastoreConfig.builder(later).name("one").logTailEntries(1).build())) {
             await("a leader", () -> store.status().replication().isLeader());
             revision = LoopbackCluster.put(store, "key", "value");
@@ -153,7 +153,7 @@ class SqlRestartTest {
         assertThat(later.resolve(FIRST_SEGMENT)).exists();
         Files.delete(later.resolve(KEYS.get(0)));
 
-        try (Datastore store = open(later)) {
+        try (MemberStore store = open(later)) {
             assertThat(LoopbackCluster.put(store, "key", "next")).isEqualTo(revision + 1);
         }
         assertThat(later.resolve("raft.damaged-1")).exists();
@@ -163,14 +163,14 @@ class SqlRestartTest {
     /** After log compaction, only another member could supply the data. */
     @Test
     void lostDatabaseIsNotMistakenForEmptyOne() throws Exception {
-        try (Datastore store = open(later)) {
+        try (MemberStore store = open(later)) {
             await("a leader", () -> store.status().replication().isLeader());
             LoopbackCluster.put(store, "key", "value");
             get(store.compactLog());
         }
         delete(later.resolve(SQL));
         for (int start = 0; start < 2; start++) {
-            try (Datastore store = open(later)) {
+            try (MemberStore store = open(later)) {
                 LoopbackCluster.put(store, "key", "value");
                 assertThatThrownBy(() -> DatabasesTest.run(store, "app", "SELECT * FROM t"))
                         .isInstanceOfSatisfying(
@@ -186,14 +186,14 @@ class SqlRestartTest {
     /** No other member has more data, so the operator can export what is left and recreate the database. */
     @Test
     void singleNodeExportsIncompleteDatabaseAsStale() throws Exception {
-        try (Datastore store = open(later)) {
+        try (MemberStore store = open(later)) {
             await("a leader", () -> store.status().replication().isLeader());
             LoopbackCluster.put(store, "key", "value");
             get(store.compactLog());
         }
         replace(SQL);
         Path file = temp.resolve("left.db");
-        try (Datastore store = open(later)) {
+        try (MemberStore store = open(later)) {
             LoopbackCluster.put(store, "key", "value");
             await(
                     "what is missing",
@@ -224,7 +224,7 @@ class SqlRestartTest {
 
         long rows = 0;
         for (int start = 0; start < 3; start++) {
-            try (Datastore store = open(later)) {
+            try (MemberStore store = open(later)) {
                 LoopbackCluster.put(store, "key", "value");
                 long found = (Long) Objects.requireNonNull(DatabasesTest.value(store, "app", "SELECT count(*) FROM t"));
                 assertThat(found).isBetween(rows == 0 ? 15L : rows, rows == 0 ? 19L : rows);
@@ -235,12 +235,12 @@ class SqlRestartTest {
         }
     }
 
-    private static Datastore open(Path directory) throws IOException {
-        return Datastore.open(
+    private static MemberStore open(Path directory) throws IOException {
+        return MemberStore.open(
                 DatastoreConfig.builder(directory).name("one").logTailEntries(0).build());
     }
 
-    private static void insert(Datastore store, int rows) throws Exception {
+    private static void insert(MemberStore store, int rows) throws Exception {
         for (int i = 0; i < rows; i++) {
             DatabasesTest.run(store, "app", "INSERT INTO t(b) VALUES (random())");
         }
@@ -248,7 +248,7 @@ class SqlRestartTest {
 
     private static void assertGoesOn(Path directory) throws Exception {
         for (long rows = 21; rows < 23; rows++) {
-            try (Datastore store = open(directory)) {
+            try (MemberStore store = open(directory)) {
                 DatabasesTest.repeat(() -> store, "app", "INSERT INTO t(b) VALUES ('more')");
                 assertThat(DatabasesTest.value(store, "app", "SELECT count(*) || ' ' || max(a) FROM t"))
                         .isEqualTo(rows + " " + rows);

@@ -6,11 +6,11 @@ import static io.quorlite.datastore.TestSqlClient.repeat;
 import static io.quorlite.testing.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreAccess;
 import io.quorlite.datastore.GrowingCluster;
 import io.quorlite.datastore.LoopbackCluster;
 import io.quorlite.datastore.TestSqlClient;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.sql.storage.SqlDatabase;
 import io.quorlite.members.Release;
 import io.quorlite.testing.Full;
@@ -50,7 +50,7 @@ class SqlSnapshotsUnderLoadTest {
         try (LoopbackCluster cluster = new LoopbackCluster(
                         temp, settings -> settings.snapshotEntries(40).logTailEntries(5))
                 .startAll()) {
-            Callable<Datastore> leader = () -> cluster.member(cluster.leader());
+            Callable<MemberStore> leader = () -> cluster.member(cluster.leader());
             await("the cluster's version", () -> leader.call().version().isAtLeast(0, Release.THIS.minor()));
             get(leader.call().databases().create("app"));
             repeat(leader, "app", "CREATE TABLE numbers (n INTEGER PRIMARY KEY, r DEFAULT (random()))");
@@ -75,12 +75,12 @@ class SqlSnapshotsUnderLoadTest {
                 }
                 int written = client.end();
 
-                List<Datastore> members = cluster.members();
+                List<MemberStore> members = cluster.members();
                 List<Object> rows = awaitValues(leader.call(), "app", ALL);
                 assertThat(awaitValues(leader.call(), "app", "SELECT count(*) || ' ' || max(n) FROM numbers"))
                         .as("seed %s", seed)
                         .containsExactly(written + " " + (written - 1));
-                for (Datastore member : members) {
+                for (MemberStore member : members) {
                     await(
                             "all databases",
                             () -> member.databases().names().equals(List.of("app", "d4", "d5"))
@@ -98,7 +98,7 @@ class SqlSnapshotsUnderLoadTest {
      * Simulates a crash during snapshot installation: the SQL databases are installed, but the key-value database is
      * not.
      */
-    private void interruptInstallation(Datastore leader, int stopped) throws Exception {
+    private void interruptInstallation(MemberStore leader, int stopped) throws Exception {
         for (String name : leader.databases().names()) {
             SqlDatabase database = Objects.requireNonNull(DatastoreAccess.database(leader, name));
             Path copy = temp.resolve("copy-" + System.nanoTime());

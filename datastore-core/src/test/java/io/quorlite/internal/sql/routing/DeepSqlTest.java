@@ -6,9 +6,9 @@ import static io.quorlite.datastore.LoopbackCluster.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.TestSqlClient;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.jdbc.session.Condition;
 import io.quorlite.jdbc.session.SessionException;
 import io.quorlite.testing.Full;
@@ -42,7 +42,7 @@ class DeepSqlTest {
     @TempDir
     Path temp;
 
-    private Datastore store;
+    private MemberStore store;
 
     @BeforeEach
     void open() throws Exception {
@@ -51,8 +51,8 @@ class DeepSqlTest {
         run(store, "app", "CREATE TABLE t(x); INSERT INTO t VALUES ('a')");
     }
 
-    private Datastore opened() throws Exception {
-        return Datastore.open(
+    private MemberStore opened() throws Exception {
+        return MemberStore.open(
                 DatastoreConfig.builder(temp.resolve("data")).name("one").build());
     }
 

@@ -3,9 +3,9 @@ package io.quorlite.internal.sql.routing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreAccess;
 import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.raft.memory.MemoryReplication;
 import io.quorlite.internal.sql.storage.SqlDatabase;
 import io.quorlite.internal.support.DaemonThreads;
@@ -37,7 +37,7 @@ class DrainableSessionTest {
     private final WriteDrain drain = new WriteDrain(Long.MAX_VALUE, () -> now);
     private final ScheduledExecutorService threads = Executors.newScheduledThreadPool(2);
     private volatile boolean leading = true;
-    private Datastore store;
+    private MemberStore store;
 
     @BeforeEach
     void start(@TempDir Path temp) throws Exception {

@@ -3,10 +3,10 @@ package io.quorlite.internal.sql.routing;
 import static io.quorlite.datastore.LoopbackCluster.get;
 import static io.quorlite.testing.Polling.await;
 
-import io.quorlite.datastore.Databases;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreAccess;
 import io.quorlite.datastore.LoopbackCluster;
+import io.quorlite.datastore.internal.MemberDatabases;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.jdbc.session.Session;
 import io.quorlite.jdbc.session.SessionContract;
 import io.quorlite.jdbc.session.SessionException;
@@ -45,8 +45,8 @@ class FollowerSessionTest extends SessionContract {
     @Override
     protected SessionSource database() throws Exception {
         String name = "test" + ++count;
-        Datastore store = cluster.member(cluster.follower());
-        Databases databases = store.databases();
+        MemberStore store = cluster.member(cluster.follower());
+        MemberDatabases databases = store.databases();
         get(databases.create(name));
         await("the database", () -> DatastoreAccess.database(store, name) != null);
         return new SessionSource() {

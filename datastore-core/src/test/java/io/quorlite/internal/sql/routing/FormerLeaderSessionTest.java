@@ -4,8 +4,8 @@ import static io.quorlite.datastore.LoopbackCluster.get;
 import static io.quorlite.testing.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.LoopbackCluster;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
 import java.nio.file.Path;
@@ -24,7 +24,7 @@ class FormerLeaderSessionTest {
     void forwardsWritesAsSoonAsMemberHasTransferredLeadership(@TempDir Path temp) throws Exception {
         try (LoopbackCluster cluster = new LoopbackCluster(temp, settings -> {}).startAll()) {
             for (int i = 0; i < TRANSFERS; i++) {
-                Datastore leader = cluster.member(cluster.leader());
+                MemberStore leader = cluster.member(cluster.leader());
                 long successorId = cluster.member(cluster.follower())
                         .status()
                         .replication()

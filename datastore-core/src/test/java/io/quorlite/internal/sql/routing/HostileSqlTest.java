@@ -4,9 +4,9 @@ import static io.quorlite.datastore.LoopbackCluster.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.datastore.DatabasesTest;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.LoopbackCluster;
 import io.quorlite.datastore.TestSqlClient;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.jdbc.session.Condition;
 import io.quorlite.jdbc.session.SessionException;
 import io.quorlite.testing.Full;
@@ -76,7 +76,7 @@ class HostileSqlTest {
         try (LoopbackCluster cluster = new LoopbackCluster(
                         temp, config -> config.sqlQuotaBytes(20 << 20).electionTimeout(Duration.ofSeconds(1)))
                 .startAll()) {
-            Callable<Datastore> leader = () -> cluster.member(cluster.leader());
+            Callable<MemberStore> leader = () -> cluster.member(cluster.leader());
             get(leader.call().databases().create("app"));
             get(leader.call().databases().create("hostile"));
             TestSqlClient.repeat(leader, "app", "CREATE TABLE IF NOT EXISTS numbers(n PRIMARY KEY)");
@@ -111,7 +111,7 @@ class HostileSqlTest {
     @SafetyVerdict
     private static void assertReplicasAgree(LoopbackCluster cluster, long written) throws Exception {
         cluster.awaitEqual();
-        for (Datastore member : cluster.members()) {
+        for (MemberStore member : cluster.members()) {
             assertThat(TestSqlClient.awaitValues(member, "app", "SELECT count(*) FROM numbers"))
                     .containsExactly(written);
             assertThat(TestSqlClient.awaitValues(member, "hostile", "SELECT a FROM t"))
@@ -121,7 +121,7 @@ class HostileSqlTest {
     }
 
     /** Retries if a leader change rolled the statement back. */
-    private static String stateOf(Datastore member, String sql) throws Exception {
+    private static String stateOf(MemberStore member, String sql) throws Exception {
         AtomicReference<String> state = new AtomicReference<>(OK);
         Polling.await("a result", () -> {
             try {

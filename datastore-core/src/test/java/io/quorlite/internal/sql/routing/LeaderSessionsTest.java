@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreAccess;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.ScriptedReplication;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.kv.failover.Failover;
 import io.quorlite.internal.raft.memory.MemoryReplication;
 import io.quorlite.jdbc.session.Request;
@@ -51,7 +51,7 @@ class LeaderSessionsTest {
     private final Failover failover = new Failover(replication, () -> now);
     private long silentMillis;
     private long term;
-    private Datastore store;
+    private MemberStore store;
     private LeaderSessions leader;
     private Session session;
 

@@ -3,10 +3,10 @@ package io.quorlite.internal.sql.routing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreAccess;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.LoopbackCluster;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.raft.memory.MemoryReplication;
 import io.quorlite.jdbc.session.Condition;
 import io.quorlite.jdbc.session.Request;
@@ -31,7 +31,7 @@ class LeaderSqlTransportTest {
     @Test
     void commitOnClosedMemberFailsWithKnownOutcome() throws Exception {
         MemoryReplication replication = MemoryReplication.single();
-        Datastore store = DatastoreAccess.open(
+        MemberStore store = DatastoreAccess.open(
                 DatastoreConfig.builder(temp).build(), (config, identity, directory) -> replication);
         LoopbackCluster.get(store.databases().create("app"));
         String id = Long.toHexString(

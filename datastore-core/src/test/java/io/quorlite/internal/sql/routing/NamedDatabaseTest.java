@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.testing.Full;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -26,8 +26,8 @@ class NamedDatabaseTest {
     @TempDir
     Path temp;
 
-    private Datastore open(String name) throws IOException {
-        return Datastore.open(
+    private MemberStore open(String name) throws IOException {
+        return MemberStore.open(
                 DatastoreConfig.builder(temp.resolve(name)).name(name).build());
     }
 
@@ -49,11 +49,11 @@ class NamedDatabaseTest {
 
     @Test
     void firstConnectionCreatesDatabaseOnNamedNodeOnly() throws Exception {
-        try (Datastore one = open("one");
-                Datastore two = open("two")) {
+        try (MemberStore one = open("one");
+                MemberStore two = open("two")) {
             assertThat(state(() -> connect("one/app?create=false").close())).isEqualTo("3D000");
             assertThat(one.databases().names()).isEmpty();
-            for (Datastore store : new Datastore[] {one, two}) {
+            for (MemberStore store : new MemberStore[] {one, two}) {
                 try (Connection connection = store.databases().dataSource("app").getConnection();
                         Statement statement = connection.createStatement()) {
                     statement.executeUpdate("CREATE TABLE t(a)");
@@ -81,7 +81,7 @@ class NamedDatabaseTest {
     @Test
     @Full
     void acceptsLargeTransactions() throws Exception {
-        try (Datastore store = open("one");
+        try (MemberStore store = open("one");
                 Connection connection = store.databases().dataSource("app").getConnection();
                 Statement statement = connection.createStatement()) {
             statement.executeUpdate("CREATE TABLE t(a INTEGER PRIMARY KEY, b)");
@@ -105,8 +105,8 @@ class NamedDatabaseTest {
 
     @Test
     void rejectsUrlWhileTwoNodesShareItsName() throws Exception {
-        try (Datastore one = open("one");
-                Datastore other = Datastore.open(DatastoreConfig.builder(temp.resolve("other"))
+        try (MemberStore one = open("one");
+                MemberStore other = MemberStore.open(DatastoreConfig.builder(temp.resolve("other"))
                         .name("one")
                         .build())) {
             assertThatThrownBy(() -> connect("one/app").close())
@@ -121,7 +121,7 @@ class NamedDatabaseTest {
 
     @Test
     void commitOnClosedStoreFailsAndRollsBack() throws Exception {
-        Datastore store = open("one");
+        MemberStore store = open("one");
         Connection connection = store.databases().dataSource("app").getConnection();
         Statement statement = connection.createStatement();
         statement.executeUpdate("CREATE TABLE t(a)");
@@ -135,7 +135,7 @@ class NamedDatabaseTest {
         assertThat(state(() -> statement.executeUpdate("INSERT INTO t VALUES (1)")))
                 .isEqualTo("08003");
         connection.close();
-        try (Datastore again = open("one");
+        try (MemberStore again = open("one");
                 Connection next = again.databases().dataSource("app").getConnection()) {
             assertThat(value(next, "SELECT count(*) FROM t")).isEqualTo("0");
         }

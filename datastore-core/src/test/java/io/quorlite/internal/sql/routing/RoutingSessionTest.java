@@ -4,9 +4,9 @@ import static io.quorlite.datastore.LoopbackCluster.get;
 import static io.quorlite.testing.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreAccess;
 import io.quorlite.datastore.LoopbackCluster;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.jdbc.session.Condition;
 import io.quorlite.jdbc.session.Request;
 import io.quorlite.jdbc.session.Results.Rows;
@@ -50,7 +50,7 @@ class RoutingSessionTest {
     @Test
     void reportedTransactionOutcomesMatchDataAfterLeaderStops() throws Exception {
         try (LoopbackCluster cluster = new LoopbackCluster(temp, settings -> {}).startAll()) {
-            Datastore first = cluster.member(cluster.follower());
+            MemberStore first = cluster.member(cluster.follower());
             get(first.databases().create("app"));
             try (Session session = session(first)) {
                 session.execute(Request.of("CREATE TABLE total(n); INSERT INTO total VALUES (0);"
@@ -59,7 +59,7 @@ class RoutingSessionTest {
             ExecutorService threads = Executors.newFixedThreadPool(LoopbackCluster.SIZE * CLIENTS_EACH);
             List<Future<?>> clients = new ArrayList<>();
             for (int member = 0; member < LoopbackCluster.SIZE; member++) {
-                Datastore store = cluster.member(member);
+                MemberStore store = cluster.member(member);
                 for (int i = 0; i < CLIENTS_EACH; i++) {
                     String name = member + "." + i;
                     clients.add(threads.submit(() -> work(store, name)));
@@ -73,18 +73,18 @@ class RoutingSessionTest {
                 client.get(60, TimeUnit.SECONDS);
             }
             threads.shutdown();
-            for (Datastore store : cluster.members()) {
+            for (MemberStore store : cluster.members()) {
                 check(store);
             }
         }
     }
 
-    private static Session session(Datastore store) throws Exception {
+    private static Session session(MemberStore store) throws Exception {
         await("the database", () -> DatastoreAccess.database(store, "app") != null);
         return store.databases().source("app", false).open();
     }
 
-    private Void work(Datastore store, String name) throws Exception {
+    private Void work(MemberStore store, String name) throws Exception {
         try (Session session = session(store)) {
             for (int i = 0; !over && !store.terminated().isDone(); i++) {
                 String id = name + "." + i;
@@ -119,7 +119,7 @@ class RoutingSessionTest {
                 Objects.requireNonNull(rows).first().rows().get(0)[0]);
     }
 
-    private void check(Datastore store) throws Exception {
+    private void check(MemberStore store) throws Exception {
         try (Session session = session(store)) {
             Rows rows = session.execute(new Request(
                             "SELECT id FROM done", Request.of("").parameters(), 1_000_000, 0, Transaction.DEFERRED))

@@ -3,8 +3,8 @@ package io.quorlite.internal.sql.session;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.jdbc.session.internal.ImportStatements;
 import io.quorlite.testing.Directories;
 import io.quorlite.testing.Full;
@@ -39,14 +39,14 @@ class FileUploadTest {
     @TempDir
     private static Path folder;
 
-    private static Datastore store;
+    private static MemberStore store;
     private static int count;
 
     private Connection connection;
 
     @BeforeAll
     static void start() throws Exception {
-        store = Datastore.open(DatastoreConfig.inDirectory(folder.resolve("data")));
+        store = MemberStore.open(DatastoreConfig.inDirectory(folder.resolve("data")));
     }
 
     @AfterAll

@@ -1,5 +1,6 @@
 package io.quorlite.internal.sql.statement;
 
+import io.quorlite.internal.sql.common.CommitGroupTable;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HexFormat;

@@ -1,5 +1,10 @@
 package io.quorlite.internal.sql.storage;
 
+import io.quorlite.datastore.internal.replication.CommittedEntry;
+import io.quorlite.datastore.internal.replication.DatabaseCopy;
+import io.quorlite.datastore.internal.replication.ProposalListener;
+import io.quorlite.datastore.internal.replication.Replica;
+import io.quorlite.datastore.internal.replication.ReplicationException;
 import io.quorlite.internal.command.Command;
 import io.quorlite.internal.command.CommandCodec;
 import io.quorlite.internal.command.Proposal;
@@ -14,12 +19,7 @@ import io.quorlite.internal.sql.statement.SqlQuota;
 import io.quorlite.internal.sql.storage.SqlDatabase.Environment;
 import io.quorlite.jdbc.session.Session;
 import io.quorlite.jdbc.session.SessionException;
-import io.quorlite.replication.CommittedEntry;
-import io.quorlite.replication.DatabaseCopy;
 import io.quorlite.replication.Member;
-import io.quorlite.replication.ProposalListener;
-import io.quorlite.replication.Replica;
-import io.quorlite.replication.ReplicationException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

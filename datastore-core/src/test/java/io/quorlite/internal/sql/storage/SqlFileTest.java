@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorlite.internal.sql.common.CommitGroupPosition;
-import io.quorlite.internal.sql.statement.CommitGroupTable;
+import io.quorlite.internal.sql.common.CommitGroupTable;
 import io.quorlite.internal.sql.statement.RowSink;
 import io.quorlite.internal.sql.statement.SqlWriter;
 import io.quorlite.internal.sql.statement.TableDump;

@@ -1,5 +1,10 @@
 package io.quorlite.internal.sql.write;
 
+import io.quorlite.datastore.internal.replication.CommittedEntry;
+import io.quorlite.datastore.internal.replication.DatabaseCopy;
+import io.quorlite.datastore.internal.replication.ProposalListener;
+import io.quorlite.datastore.internal.replication.Replica;
+import io.quorlite.datastore.internal.replication.ReplicationException;
 import io.quorlite.internal.command.CommandCodec;
 import io.quorlite.internal.command.SqlEntry;
 import io.quorlite.internal.command.SqlStatement.SessionState;
@@ -9,12 +14,7 @@ import io.quorlite.internal.raft.memory.MemoryReplication;
 import io.quorlite.internal.simulation.Simulation;
 import io.quorlite.internal.sql.common.SqlFailure;
 import io.quorlite.internal.sql.write.StatementGenerator.Generated;
-import io.quorlite.replication.CommittedEntry;
-import io.quorlite.replication.DatabaseCopy;
 import io.quorlite.replication.Member;
-import io.quorlite.replication.ProposalListener;
-import io.quorlite.replication.Replica;
-import io.quorlite.replication.ReplicationException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;

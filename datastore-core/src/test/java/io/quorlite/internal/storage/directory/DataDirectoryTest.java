@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.support.FileTrees;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.PeerAddress;
@@ -180,13 +180,13 @@ class DataDirectoryTest {
     @Full
     void storeWithoutItsDatabasesAndLogDoesNotOpenEmpty() throws Exception {
         DatastoreConfig config = DatastoreConfig.inDirectory(temp);
-        try (Datastore store = Datastore.open(config)) {
+        try (MemberStore store = MemberStore.open(config)) {
             store.checkLinearizable().get();
             Polling.await("the cluster version", () -> DataDirectory.hasSecondFormat(temp));
         }
         FileTrees.delete(temp.resolve("db"));
         FileTrees.delete(temp.resolve("raft"));
 
-        assertThatThrownBy(() -> Datastore.open(config).close()).hasMessageContaining("would start empty");
+        assertThatThrownBy(() -> MemberStore.open(config).close()).hasMessageContaining("would start empty");
     }
 }

@@ -2,7 +2,7 @@ package io.quorlite.internal.storage.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.disk.DiskStatus.Room;
+import io.quorlite.datastore.internal.DiskStatus.Room;
 import org.junit.jupiter.api.Test;
 
 /** Tests the free-space thresholds and the transitions between levels. */

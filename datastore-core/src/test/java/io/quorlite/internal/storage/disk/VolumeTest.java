@@ -2,7 +2,7 @@ package io.quorlite.internal.storage.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.disk.DiskStatus.Room;
+import io.quorlite.datastore.internal.DiskStatus.Room;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -9,7 +9,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
-import io.quorlite.auth.Caller;
+import io.quorlite.datastore.internal.auth.Caller;
 import io.quorlite.etcd.internal.codec.StatusMapper;
 import io.quorlite.etcd.internal.usage.UsageCall;
 import io.quorlite.server.internal.access.AccessTable;

@@ -12,11 +12,10 @@ import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.quorlite.auth.AuthException;
-import io.quorlite.auth.Caller;
-import io.quorlite.datastore.Datastore;
-import io.quorlite.datastore.StoreClient;
-import io.quorlite.etcd.AccessConfig;
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.datastore.internal.StoreClient;
+import io.quorlite.datastore.internal.auth.AuthException;
+import io.quorlite.datastore.internal.auth.Caller;
 import io.quorlite.etcd.internal.codec.StatusMapper;
 import io.quorlite.server.internal.access.AccessTable;
 import io.quorlite.server.internal.access.CallerRole;
@@ -39,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * denied calls go to the {@link AuditLog}.
  *
  * <p>Permissions that depend on the request, such as key ranges, are checked by the store. Services must therefore use
- * the caller's {@link StoreClient} from this class, never the {@link Datastore} directly.
+ * the caller's {@link StoreClient} from this class, never the {@link MemberStore} directly.
  *
  * <p>While authentication is disabled, only the connection's role is checked. If a call then carries a token, the token
  * is still looked up first, because this member may not yet have applied the log entry that enabled authentication.
@@ -72,12 +71,12 @@ public final class AuthInterceptor implements ServerInterceptor {
     private static final Context.Key<AuditedCall<?, ?>> CALL = Context.key("audited-call");
 
     private final AuditLog audit = new AuditLog();
-    private final Datastore store;
+    private final MemberStore store;
     private final AccessConfig config;
     private final CallerTokens tokens;
     private final StoreClient anonymous;
 
-    public AuthInterceptor(Datastore store, AccessConfig config, CallerTokens tokens) {
+    public AuthInterceptor(MemberStore store, AccessConfig config, CallerTokens tokens) {
         this.store = store;
         this.config = config;
         this.tokens = tokens;
@@ -85,7 +84,7 @@ public final class AuthInterceptor implements ServerInterceptor {
     }
 
     /** Creates an interceptor with the default authentication settings and etcd's simple tokens. */
-    public AuthInterceptor(Datastore store) {
+    public AuthInterceptor(MemberStore store) {
         this(store, AccessConfig.DEFAULT, CallerTokens.simple(store.logins()));
     }
 

@@ -1,7 +1,7 @@
 package io.quorlite.etcd.internal.auth;
 
-import io.quorlite.auth.Caller;
-import io.quorlite.datastore.Logins;
+import io.quorlite.datastore.internal.Logins;
+import io.quorlite.datastore.internal.auth.Caller;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 

@@ -1,7 +1,7 @@
 package io.quorlite.etcd.internal.auth;
 
-import io.quorlite.auth.Caller;
-import io.quorlite.datastore.Datastore;
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.datastore.internal.auth.Caller;
 import io.quorlite.etcd.internal.usage.RequestUsage;
 import io.quorlite.server.internal.access.CallerRole;
 import io.quorlite.server.internal.access.OperationGroup;
@@ -19,13 +19,13 @@ import java.util.concurrent.CompletableFuture;
 public final class HranaAuthenticator {
     private static final HranaCaller WITHOUT_ACCESS = new HranaCaller("denied", database -> SqlPermissions.Level.NONE);
 
-    private final Datastore store;
+    private final MemberStore store;
     private final AuthInterceptor connections;
     private final CallerTokens logins;
     private final SqlTokenRecords tokens;
     private final RequestUsage usage;
 
-    public HranaAuthenticator(Datastore store, AuthInterceptor connections, CallerTokens logins, RequestUsage usage) {
+    public HranaAuthenticator(MemberStore store, AuthInterceptor connections, CallerTokens logins, RequestUsage usage) {
         this.usage = usage;
         this.store = store;
         this.connections = connections;

@@ -1,10 +1,10 @@
 package io.quorlite.etcd.internal.auth;
 
 import io.grpc.Context;
-import io.quorlite.auth.AuthException;
-import io.quorlite.auth.AuthException.Kind;
-import io.quorlite.auth.AuthState.Credentials;
-import io.quorlite.datastore.Logins;
+import io.quorlite.datastore.internal.Logins;
+import io.quorlite.datastore.internal.auth.AuthException;
+import io.quorlite.datastore.internal.auth.AuthException.Kind;
+import io.quorlite.datastore.internal.auth.AuthState.Credentials;
 import io.quorlite.etcd.internal.codec.StatusMapper;
 import io.quorlite.internal.support.Futures;
 import io.quorlite.internal.support.Loggers;

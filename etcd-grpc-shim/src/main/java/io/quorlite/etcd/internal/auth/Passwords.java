@@ -3,7 +3,7 @@ package io.quorlite.etcd.internal.auth;
 import io.grpc.Context;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
-import io.quorlite.auth.AuthChange;
+import io.quorlite.datastore.internal.auth.AuthChange;
 import io.quorlite.etcd.internal.codec.StatusMapper;
 import io.quorlite.internal.support.DaemonThreads;
 import java.nio.charset.StandardCharsets;

@@ -1,8 +1,8 @@
 package io.quorlite.etcd.internal.auth;
 
-import io.quorlite.auth.Rights;
-import io.quorlite.datastore.Logins;
-import io.quorlite.datastore.StoreClient;
+import io.quorlite.datastore.internal.Logins;
+import io.quorlite.datastore.internal.StoreClient;
+import io.quorlite.datastore.internal.auth.Rights;
 import io.quorlite.server.internal.access.CallerRole;
 import io.quorlite.server.internal.access.OperationGroup;
 import io.quorlite.server.internal.sql.SqlPermissions;

@@ -2,17 +2,17 @@ package io.quorlite.etcd.internal.metrics;
 
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
-import io.quorlite.counts.PeerCounts;
-import io.quorlite.datastore.Datastore;
-import io.quorlite.datastore.DatastoreCounts;
 import io.quorlite.datastore.DatastoreStatus;
-import io.quorlite.replication.ReplicationCounts;
+import io.quorlite.datastore.internal.DatastoreCounts;
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.datastore.internal.PeerCounts;
+import io.quorlite.datastore.internal.WatchStats;
+import io.quorlite.datastore.internal.replication.ReplicationCounts;
 import io.quorlite.replication.ReplicationStatus;
-import io.quorlite.server.CallCounts;
 import io.quorlite.server.internal.http.HttpReply;
+import io.quorlite.server.internal.metrics.CallCounts;
 import io.quorlite.server.internal.metrics.MetricsText;
 import io.quorlite.server.internal.metrics.ProcessMetrics;
-import io.quorlite.watch.WatchStats;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
@@ -45,7 +45,7 @@ public final class EtcdMetrics {
             "DataLoss",
             "Unauthenticated");
 
-    private final Datastore store;
+    private final MemberStore store;
     private final CallCounts calls;
     private final RequestMetrics requests;
     private final ProbeMetrics probes;
@@ -61,7 +61,7 @@ public final class EtcdMetrics {
      * @param clusterVersion the etcd cluster version to report, as major.minor.patch
      */
     public EtcdMetrics(
-            Datastore store,
+            MemberStore store,
             CallCounts calls,
             RequestMetrics requests,
             ProbeMetrics probes,

@@ -1,7 +1,7 @@
 package io.quorlite.etcd.internal.metrics;
 
 import io.quorlite.datastore.ReadLevel;
-import io.quorlite.replication.Impairment;
+import io.quorlite.datastore.internal.replication.Impairment;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 

@@ -1,9 +1,9 @@
 package io.quorlite.etcd.internal.metrics;
 
 import io.quorlite.datastore.ReadLevel;
+import io.quorlite.datastore.internal.replication.Impairment;
 import io.quorlite.etcd.internal.codec.ProtoMapper;
 import io.quorlite.etcd.internal.codec.StatusMapper;
-import io.quorlite.replication.Impairment;
 import io.quorlite.server.internal.http.HttpReply;
 import io.quorlite.server.internal.http.ServiceFamily;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package io.quorlite.etcd.internal.service;
 
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
-import io.quorlite.datastore.Datastore;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.etcd.internal.auth.AuthInterceptor;
 import io.quorlite.etcd.internal.codec.ProtoMapper;
 import io.quorlite.etcd.internal.codec.StatusMapper;
@@ -30,11 +30,11 @@ final class AlarmService {
      */
     private static final int LEADER_SECONDS_MAX = 2;
 
-    private final Datastore store;
+    private final MemberStore store;
     private final AuthInterceptor authInterceptor;
     private final ProtoMapper mapper;
 
-    AlarmService(Datastore store, AuthInterceptor authInterceptor, ProtoMapper mapper) {
+    AlarmService(MemberStore store, AuthInterceptor authInterceptor, ProtoMapper mapper) {
         this.store = store;
         this.authInterceptor = authInterceptor;
         this.mapper = mapper;

@@ -1,9 +1,9 @@
 package io.quorlite.etcd.internal.service;
 
 import io.grpc.stub.StreamObserver;
-import io.quorlite.auth.AuthChange;
-import io.quorlite.auth.Caller;
-import io.quorlite.datastore.Datastore;
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.datastore.internal.auth.AuthChange;
+import io.quorlite.datastore.internal.auth.Caller;
 import io.quorlite.etcd.internal.auth.AuthInterceptor;
 import io.quorlite.etcd.internal.auth.PasswordLogin;
 import io.quorlite.etcd.internal.auth.Passwords;
@@ -50,14 +50,14 @@ import org.jspecify.annotations.Nullable;
 
 /** etcd's Auth service. Thread-safe. */
 public final class AuthService extends AuthGrpc.AuthImplBase {
-    private final Datastore store;
+    private final MemberStore store;
     private final AuthInterceptor authInterceptor;
     private final ProtoMapper mapper;
     private final Passwords passwords;
     private final PasswordLogin logins;
 
     public AuthService(
-            Datastore store,
+            MemberStore store,
             AuthInterceptor authInterceptor,
             ProtoMapper mapper,
             Passwords passwords,

@@ -2,9 +2,10 @@ package io.quorlite.etcd.internal.service;
 
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.MemberOrders;
 import io.quorlite.datastore.MemberOutcome;
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.datastore.internal.MembershipRequests;
 import io.quorlite.etcd.internal.codec.ProtoMapper;
 import io.quorlite.etcd.internal.codec.StatusMapper;
 import io.quorlite.etcd.proto.rpc.ClusterGrpc;
@@ -39,14 +40,14 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
     /** The revision in response headers. Membership is not part of the key space and has no revision. */
     private static final long NO_REVISION = 0;
 
-    private final Datastore store;
-    private final MemberOrders membership;
+    private final MemberStore store;
+    private final MembershipRequests membership;
     private final ProtoMapper mapper;
     private final PeerUrls urls;
     private final int learnersMax;
 
     /** @param learnersMax the number of learners at which adding another learner fails */
-    public ClusterService(Datastore store, ProtoMapper mapper, int learnersMax) {
+    public ClusterService(MemberStore store, ProtoMapper mapper, int learnersMax) {
         this.store = store;
         this.membership = store.memberOrders();
         this.mapper = mapper;

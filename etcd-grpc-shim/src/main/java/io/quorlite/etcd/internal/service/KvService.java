@@ -9,7 +9,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import io.quorlite.datastore.ReadLevel;
-import io.quorlite.datastore.StoreClient;
+import io.quorlite.datastore.internal.StoreClient;
 import io.quorlite.etcd.internal.auth.AuthInterceptor;
 import io.quorlite.etcd.internal.codec.ProtoMapper;
 import io.quorlite.etcd.internal.codec.RangeEncoder;

@@ -2,7 +2,7 @@ package io.quorlite.etcd.internal.service;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import io.quorlite.datastore.Datastore;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.etcd.internal.auth.AuthInterceptor;
 import io.quorlite.etcd.internal.codec.ProtoMapper;
 import io.quorlite.etcd.internal.codec.StatusMapper;
@@ -26,12 +26,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 public final class LeaseService extends LeaseGrpc.LeaseImplBase {
     private static final long NO_LEASE_TTL = -1;
 
-    private final Datastore store;
+    private final MemberStore store;
     private final AuthInterceptor authInterceptor;
     private final ProtoMapper mapper;
     private final AtomicInteger renewals = new AtomicInteger();
 
-    public LeaseService(Datastore store, AuthInterceptor authInterceptor, ProtoMapper mapper) {
+    public LeaseService(MemberStore store, AuthInterceptor authInterceptor, ProtoMapper mapper) {
         this.store = store;
         this.authInterceptor = authInterceptor;
         this.mapper = mapper;

@@ -5,11 +5,11 @@ import io.grpc.Status;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.datastore.DatastoreStatus;
-import io.quorlite.datastore.HashResult;
 import io.quorlite.datastore.ReadLevel;
+import io.quorlite.datastore.internal.HashResult;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.etcd.EtcdServerConfig;
 import io.quorlite.etcd.internal.auth.AuthInterceptor;
 import io.quorlite.etcd.internal.codec.ProtoMapper;
@@ -72,7 +72,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
     private static final Status BAD_TARGET_VERSION =
             Status.INVALID_ARGUMENT.withDescription("etcdserver: invalid downgrade target version");
 
-    private final Datastore store;
+    private final MemberStore store;
     private final ProtoMapper mapper;
     private final EtcdServerConfig config;
     private final AlarmService alarms;
@@ -86,7 +86,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
             new DefaultThreadFactory("etcd-snapshot", true));
 
     public MaintenanceService(
-            Datastore store, AuthInterceptor authInterceptor, ProtoMapper mapper, EtcdServerConfig config) {
+            MemberStore store, AuthInterceptor authInterceptor, ProtoMapper mapper, EtcdServerConfig config) {
         this.store = store;
         this.mapper = mapper;
         this.config = config;

@@ -1,7 +1,7 @@
 package io.quorlite.etcd.internal.service;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.SystemRecords;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.replication.PeerAddress;
 import io.quorlite.system.SystemRecord;
@@ -37,7 +37,7 @@ public final class PeerUrls {
     private final SystemRecords records;
     private final boolean secured;
 
-    public PeerUrls(Datastore store) {
+    public PeerUrls(MemberStore store) {
         this.records = store.system();
         this.secured = store.memberOrders().isSecured();
     }

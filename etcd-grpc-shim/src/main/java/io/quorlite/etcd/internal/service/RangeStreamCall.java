@@ -2,7 +2,7 @@ package io.quorlite.etcd.internal.service;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.quorlite.datastore.ReadLevel;
-import io.quorlite.datastore.StoreClient;
+import io.quorlite.datastore.internal.StoreClient;
 import io.quorlite.etcd.internal.codec.RangePartEncoder;
 import io.quorlite.etcd.internal.codec.RangePartEncoder.Part;
 import io.quorlite.etcd.internal.codec.RangePartEncoder.Progress;

@@ -1,6 +1,6 @@
 package io.quorlite.etcd.internal.service;
 
-import io.quorlite.datastore.HashResult;
+import io.quorlite.datastore.internal.HashResult;
 import java.util.TreeMap;
 
 /**

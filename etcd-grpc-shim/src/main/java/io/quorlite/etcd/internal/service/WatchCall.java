@@ -3,7 +3,7 @@ package io.quorlite.etcd.internal.service;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
-import io.quorlite.auth.AuthException;
+import io.quorlite.datastore.internal.auth.AuthException;
 import io.quorlite.etcd.internal.auth.AuthInterceptor;
 import io.quorlite.etcd.internal.codec.ProtoMapper;
 import io.quorlite.etcd.internal.codec.StatusMapper;

@@ -8,7 +8,7 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
-import io.quorlite.auth.Caller;
+import io.quorlite.datastore.internal.auth.Caller;
 import io.quorlite.server.internal.flow.ClientName;
 import io.quorlite.server.internal.grpc.AuditLog;
 import io.quorlite.server.internal.sql.SqlObserver;

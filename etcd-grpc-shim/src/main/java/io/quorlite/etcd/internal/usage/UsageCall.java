@@ -7,7 +7,7 @@ import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.Status;
-import io.quorlite.auth.Caller;
+import io.quorlite.datastore.internal.auth.Caller;
 import io.quorlite.internal.support.RequestPhases;
 import io.quorlite.mvcc.KeyRange;
 import io.quorlite.mvcc.KeyValue;

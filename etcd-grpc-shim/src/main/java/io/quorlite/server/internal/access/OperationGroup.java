@@ -1,7 +1,7 @@
 package io.quorlite.server.internal.access;
 
-import io.quorlite.auth.AuthException;
-import io.quorlite.auth.Rights;
+import io.quorlite.datastore.internal.auth.AuthException;
+import io.quorlite.datastore.internal.auth.Rights;
 import java.util.EnumSet;
 import java.util.Set;
 

@@ -5,9 +5,9 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelPipeline;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.DefaultHttpHeadersFactory;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpDecoderConfig;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpServerCodec;
-import io.quorlite.server.CallCounts;
 import io.quorlite.server.internal.flow.PipelineLimit;
 import io.quorlite.server.internal.flow.ResponseMemoryLimiter;
+import io.quorlite.server.internal.metrics.CallCounts;
 
 /**
  * The state that all HTTP connections of a server share.

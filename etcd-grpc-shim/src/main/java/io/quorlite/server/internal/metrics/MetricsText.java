@@ -1,6 +1,6 @@
 package io.quorlite.server.internal.metrics;
 
-import io.quorlite.counts.Durations;
+import io.quorlite.datastore.internal.Durations;
 import java.math.BigDecimal;
 import java.util.List;
 

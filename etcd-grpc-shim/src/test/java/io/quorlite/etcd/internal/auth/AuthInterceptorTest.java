@@ -15,12 +15,11 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
-import io.quorlite.auth.AuthChange;
-import io.quorlite.auth.Caller;
-import io.quorlite.datastore.Accounts;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
-import io.quorlite.etcd.AccessConfig;
+import io.quorlite.datastore.internal.Accounts;
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.datastore.internal.auth.AuthChange;
+import io.quorlite.datastore.internal.auth.Caller;
 import io.quorlite.etcd.internal.codec.NodeIdentity;
 import io.quorlite.etcd.internal.codec.ProtoMapper;
 import io.quorlite.etcd.internal.metrics.RequestMetrics;
@@ -90,7 +89,7 @@ class AuthInterceptorTest {
     @Test
     void callWaitsUntilItsTokenIsResolved(@TempDir Path directory) throws Exception {
         LateTokens tokens = new LateTokens();
-        try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(directory))) {
+        try (MemberStore store = MemberStore.open(DatastoreConfig.inDirectory(directory))) {
             AuthInterceptor gate = new AuthInterceptor(store, AccessConfig.DEFAULT, tokens);
             KvService service = new KvService(
                     gate,
@@ -119,7 +118,7 @@ class AuthInterceptorTest {
      * Enables authentication while a call with a token is waiting. A client can have a token before this member has
      * applied the change that enables authentication.
      */
-    private static void enableUsers(Channel client, LateTokens tokens, Datastore store) throws Exception {
+    private static void enableUsers(Channel client, LateTokens tokens, MemberStore store) throws Exception {
         Accounts accounts = store.client(Caller.HOST).accounts();
         accounts.change(AuthChange.addUser("root", null)).get(30, TimeUnit.SECONDS);
         accounts.change(AuthChange.grantRole("root", "root")).get(30, TimeUnit.SECONDS);
@@ -148,7 +147,7 @@ class AuthInterceptorTest {
     @Test
     void eachKeepAliveUsesTheTokenOfItsStream(@TempDir Path directory) throws Exception {
         LateTokens tokens = new LateTokens();
-        try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(directory))) {
+        try (MemberStore store = MemberStore.open(DatastoreConfig.inDirectory(directory))) {
             AuthInterceptor gate = new AuthInterceptor(store, AccessConfig.DEFAULT, tokens);
             ProtoMapper mapper =
                     new ProtoMapper(new NodeIdentity(1, 2, () -> 3), new ResponseMemoryLimiter(Long.MAX_VALUE));
@@ -172,7 +171,7 @@ class AuthInterceptorTest {
         }
     }
 
-    private static void check(Channel client, LateTokens tokens, Datastore store) throws Exception {
+    private static void check(Channel client, LateTokens tokens, MemberStore store) throws Exception {
         Future<PutResponse> known = put(client);
         Future<PutResponse> unknown = put(client);
         Future<PutResponse> cancelled = put(client);

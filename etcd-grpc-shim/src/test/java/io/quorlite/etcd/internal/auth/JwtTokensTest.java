@@ -6,10 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import io.quorlite.auth.Caller;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
-import io.quorlite.etcd.TokenSettings;
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.datastore.internal.auth.Caller;
 import io.quorlite.etcd.internal.jwt.JwtKey;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,7 +31,7 @@ class JwtTokensTest {
     @TempDir
     static Path temp;
 
-    private static @Nullable Datastore store;
+    private static @Nullable MemberStore store;
 
     private Instant now = Instant.ofEpochSecond(1_000_000);
     private final JwtTokens tokens =
@@ -40,7 +39,7 @@ class JwtTokensTest {
 
     @BeforeAll
     static void open() throws Exception {
-        store = Datastore.open(DatastoreConfig.inDirectory(temp.resolve("store")));
+        store = MemberStore.open(DatastoreConfig.inDirectory(temp.resolve("store")));
     }
 
     @AfterAll

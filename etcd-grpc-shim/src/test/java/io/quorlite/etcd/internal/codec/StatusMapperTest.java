@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.grpc.Status;
-import io.quorlite.auth.AuthException;
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.datastore.DatastoreException.Kind;
+import io.quorlite.datastore.internal.auth.AuthException;
 import io.quorlite.internal.mvcc.MvccException;
 import io.quorlite.mvcc.InvalidRequestException;
 import java.util.concurrent.CompletionException;

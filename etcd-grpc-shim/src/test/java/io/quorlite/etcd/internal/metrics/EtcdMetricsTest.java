@@ -14,10 +14,10 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCalls;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
-import io.quorlite.etcd.EtcdServer;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.etcd.EtcdServerConfig;
+import io.quorlite.etcd.internal.host.RunningServer;
 import io.quorlite.etcd.proto.rpc.Compare;
 import io.quorlite.etcd.proto.rpc.KVGrpc;
 import io.quorlite.etcd.proto.rpc.PutRequest;
@@ -95,9 +95,9 @@ class EtcdMetricsTest {
     @TempDir
     static Path directory;
 
-    private static Datastore store;
-    private static Datastore other;
-    private static EtcdServer server;
+    private static MemberStore store;
+    private static MemberStore other;
+    private static RunningServer server;
     private static ManagedChannel channel;
 
     @BeforeAll
@@ -110,15 +110,15 @@ class EtcdMetricsTest {
                 () -> store.checkLinearizable()
                         .handle((revision, failure) -> failure == null)
                         .get(30, TimeUnit.SECONDS));
-        server = EtcdServer.start(
+        server = RunningServer.start(
                 store, EtcdServerConfig.builder().listen("127.0.0.1", 0).build());
         channel = NettyChannelBuilder.forAddress("127.0.0.1", server.port())
                 .usePlaintext()
                 .build();
     }
 
-    private static Datastore open(String name, List<Integer> ports) throws Exception {
-        return Datastore.open(DatastoreConfig.builder(directory.resolve(name))
+    private static MemberStore open(String name, List<Integer> ports) throws Exception {
+        return MemberStore.open(DatastoreConfig.builder(directory.resolve(name))
                 .name(name)
                 .peer("n0", new PeerAddress("127.0.0.1", ports.get(0)))
                 .peer("n1", new PeerAddress("127.0.0.1", ports.get(1)))
@@ -302,7 +302,7 @@ class EtcdMetricsTest {
                 .listen("127.0.0.1", 0)
                 .clients(new ClientLimits(100, 100, 20_000, 20_000))
                 .build();
-        try (EtcdServer full = EtcdServer.start(store, narrow)) {
+        try (RunningServer full = RunningServer.start(store, narrow)) {
             assertThatThrownBy(() -> ScrapedMetrics.of(full.port())).hasMessageStartingWith("503 ");
             assertThatThrownBy(() -> ScrapedMetrics.of(full.port())).hasMessageStartingWith("503 ");
             assertThat(full.probe("GET", "/livez").join().status()).isEqualTo(200);

@@ -3,7 +3,7 @@ package io.quorlite.etcd.internal.metrics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.datastore.DatastoreException;
-import io.quorlite.replication.Impairment;
+import io.quorlite.datastore.internal.replication.Impairment;
 import io.quorlite.server.internal.http.HttpReply;
 import java.time.Duration;
 import java.util.List;

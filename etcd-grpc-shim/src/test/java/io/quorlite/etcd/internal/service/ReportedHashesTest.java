@@ -2,7 +2,7 @@ package io.quorlite.etcd.internal.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.datastore.HashResult;
+import io.quorlite.datastore.internal.HashResult;
 import org.junit.jupiter.api.Test;
 
 class ReportedHashesTest {

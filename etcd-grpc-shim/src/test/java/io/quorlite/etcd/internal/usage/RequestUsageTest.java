@@ -12,12 +12,13 @@ import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
-import io.quorlite.etcd.AccessConfig;
-import io.quorlite.etcd.EtcdServer;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.etcd.EtcdServerConfig;
-import io.quorlite.etcd.TokenSettings;
+import io.quorlite.etcd.internal.ServerHostSettings;
+import io.quorlite.etcd.internal.auth.AccessConfig;
+import io.quorlite.etcd.internal.auth.TokenSettings;
+import io.quorlite.etcd.internal.host.RunningServer;
 import io.quorlite.etcd.proto.rpc.AuthEnableRequest;
 import io.quorlite.etcd.proto.rpc.AuthGrpc;
 import io.quorlite.etcd.proto.rpc.AuthRoleAddRequest;
@@ -67,19 +68,20 @@ class RequestUsageTest {
 
     private final ListAppender<ILoggingEvent> log = new ListAppender<>();
     private final Logger logger = (Logger) LoggerFactory.getLogger(SlowLog.class);
-    private Datastore store;
-    private EtcdServer server;
+    private MemberStore store;
+    private RunningServer server;
     private ManagedChannel channel;
     private KVGrpc.KVBlockingStub kv;
 
     @BeforeEach
     void start(@TempDir Path directory) throws Exception {
-        store = Datastore.open(DatastoreConfig.inDirectory(directory));
+        store = MemberStore.open(DatastoreConfig.inDirectory(directory));
         store.checkLinearizable().get(30, TimeUnit.SECONDS);
         AccessConfig access = new AccessConfig(TokenSettings.SIMPLE, 4, AccessConfig::commonName, false);
-        server = EtcdServer.start(
-                store,
-                EtcdServerConfig.builder().listen("127.0.0.1", 0).access(access).build());
+        server = RunningServer.start(
+                store.direct(),
+                EtcdServerConfig.builder().listen("127.0.0.1", 0).build(),
+                ServerHostSettings.DEFAULT.withAccess(access));
         server.usage().configure(true, Duration.ZERO);
         channel = NettyChannelBuilder.forAddress("127.0.0.1", server.port())
                 .usePlaintext()

@@ -6,10 +6,10 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
-import io.quorlite.etcd.EtcdServer;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.etcd.EtcdServerConfig;
+import io.quorlite.etcd.internal.host.RunningServer;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -36,20 +36,20 @@ abstract class HranaFixture {
     static final String ORIGIN = "https://app.example.org";
     static final String ENDLESS = "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n) ";
 
-    Datastore store;
-    EtcdServer server;
+    MemberStore store;
+    RunningServer server;
 
     @BeforeEach
     void start(@TempDir Path folder) throws Exception {
-        store = Datastore.open(DatastoreConfig.inDirectory(folder));
+        store = MemberStore.open(DatastoreConfig.inDirectory(folder));
         store.databases().create("app").join();
         server = startServer();
         assertThat(new Client("").run("CREATE TABLE t(a UNIQUE)")).containsExactly("");
     }
 
     /** Starts a server on the store. It shares no streams with other servers, like another node. */
-    EtcdServer startServer() throws Exception {
-        return EtcdServer.start(
+    RunningServer startServer() throws Exception {
+        return RunningServer.start(
                 store,
                 EtcdServerConfig.builder()
                         .listen("127.0.0.1", 0)

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.quorlite.auth.AuthChange;
-import io.quorlite.auth.AuthState;
-import io.quorlite.auth.Caller;
-import io.quorlite.auth.Permission;
+import io.quorlite.datastore.internal.auth.AuthChange;
+import io.quorlite.datastore.internal.auth.AuthState;
+import io.quorlite.datastore.internal.auth.Caller;
+import io.quorlite.datastore.internal.auth.Permission;
 import io.quorlite.etcd.internal.auth.SqlToken;
 import io.quorlite.etcd.internal.auth.SqlTokenRecords;
 import io.quorlite.etcd.internal.auth.UserSqlPermissions;

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonElement;
-import io.quorlite.etcd.EtcdServer;
+import io.quorlite.etcd.internal.host.RunningServer;
 import io.quorlite.testing.SafetyVerdict;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
@@ -104,8 +104,8 @@ class StreamResumptionTest extends HranaFixture {
         client.baton = baton;
         assertThat(client.run("BEGIN")).containsExactly("");
 
-        EtcdServer first = server;
-        EtcdServer second = startServer();
+        RunningServer first = server;
+        RunningServer second = startServer();
         try {
             server = second;
             assertThat(client.run("ROLLBACK")).containsExactly("");

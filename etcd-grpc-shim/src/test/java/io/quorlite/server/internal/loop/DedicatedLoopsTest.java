@@ -13,7 +13,7 @@ import io.quorlite.jdbc.session.SessionSource;
 import io.quorlite.jdbc.session.internal.DatabaseUrl;
 import io.quorlite.jdbc.session.internal.remote.HostLimits;
 import io.quorlite.jdbc.session.internal.remote.SessionHost;
-import io.quorlite.remote.RemoteProvider;
+import io.quorlite.remote.internal.RemoteProvider;
 import io.quorlite.server.internal.grpc.ServedService;
 import io.quorlite.server.internal.metrics.Descriptors;
 import io.quorlite.server.internal.sql.SessionService;

@@ -2,8 +2,8 @@ package io.quorlite.server.internal.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.jdbc.session.internal.grpc.MemberRole;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
@@ -43,7 +43,7 @@ class ScanRoundTripsTest {
 
     @Test
     void pagesAreSizedByBytesUnlessFetchSizeIsSet(@TempDir Path temp) throws Exception {
-        try (Datastore store = Datastore.open(DatastoreConfig.builder(temp).build());
+        try (MemberStore store = MemberStore.open(DatastoreConfig.builder(temp).build());
                 CountingMember member = new CountingMember(MemberRole.LEADER, store.databases()::source);
                 Connection connection =
                         DriverManager.getConnection("jdbc:quorlite://" + member.address() + "/app?create=true");

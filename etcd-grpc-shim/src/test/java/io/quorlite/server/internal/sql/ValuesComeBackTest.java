@@ -3,8 +3,8 @@ package io.quorlite.server.internal.sql;
 import static io.quorlite.server.internal.sql.SampleType.pick;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.jdbc.session.internal.grpc.MemberRole;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.SafetyVerdict;
@@ -47,13 +47,13 @@ class ValuesComeBackTest {
     private static final List<String> AFFINITIES = List.of("TEXT", "NUMERIC", "INTEGER", "REAL", "BLOB");
     private static final TimeZone ZONE = TimeZone.getDefault();
 
-    private static Datastore store;
+    private static MemberStore store;
     private static CountingMember member;
     private static List<Connection> connections;
 
     @BeforeAll
     static void start(@TempDir Path temp) throws Exception {
-        store = Datastore.open(DatastoreConfig.builder(temp).build());
+        store = MemberStore.open(DatastoreConfig.builder(temp).build());
         member = new CountingMember(MemberRole.LEADER, store.databases()::source);
         connections = List.of(
                 store.databases().dataSource("app").getConnection(),

@@ -1,11 +1,11 @@
 package io.quorlite.agent.admin.operations;
 
+import io.quorlite.node.internal.admin.api.MemberState;
 import io.quorlite.node.internal.admin.api.MemberStatus;
 import io.quorlite.node.internal.admin.client.AdminClient;
 import io.quorlite.node.internal.admin.routes.DefragRoute;
 import io.quorlite.node.internal.admin.routes.DefragRoute.DefragRequest;
 import io.quorlite.node.internal.admin.routes.DefragRoute.DefragResult;
-import io.quorlite.node.internal.admin.api.MemberState;
 import io.quorlite.node.internal.host.config.Sizes;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ExitCode;

@@ -8,7 +8,7 @@ import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.data.restore.RunningRestore;
 import io.quorlite.agent.data.restore.UndoBackup;
 import io.quorlite.backup.RestoreOptions;
-import io.quorlite.backup.RestorePlan;
+import io.quorlite.datastore.internal.RestorePlan;
 import io.quorlite.internal.backup.BackupFiles;
 import io.quorlite.internal.backup.EtcdSnapshot;
 import io.quorlite.node.internal.admin.client.AdminClient;

@@ -14,7 +14,7 @@ import io.quorlite.agent.cluster.recover.ReplicaComparison;
 import io.quorlite.agent.cluster.recover.StoppedReplica;
 import io.quorlite.agent.node.StopAdvice;
 import io.quorlite.agent.node.lifecycle.NodeStart;
-import io.quorlite.datastore.QuorumLoss;
+import io.quorlite.datastore.internal.QuorumLoss;
 import io.quorlite.internal.storage.directory.DirectoryInUseException;
 import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
 import io.quorlite.internal.support.Suggestion;

@@ -5,7 +5,7 @@ import io.quorlite.agent.cli.common.ProgressLines;
 import io.quorlite.agent.cli.common.SuggestedCommands;
 import io.quorlite.agent.cluster.recover.StoppedReplica;
 import io.quorlite.agent.node.lifecycle.NodeStart;
-import io.quorlite.backup.StoreContents;
+import io.quorlite.datastore.internal.StoreContents;
 import io.quorlite.internal.salvage.Losses;
 import io.quorlite.node.internal.admin.api.NodeStatus;
 import io.quorlite.node.internal.data.restore.LossReport;

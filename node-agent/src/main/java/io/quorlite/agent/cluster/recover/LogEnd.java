@@ -1,6 +1,6 @@
 package io.quorlite.agent.cluster.recover;
 
-import io.quorlite.datastore.LogPosition;
+import io.quorlite.datastore.internal.LogPosition;
 import io.quorlite.internal.raft.history.LogHistory;
 import io.quorlite.internal.raft.history.LogHistory.Ancestry;
 import io.quorlite.node.internal.cluster.pki.LeafIdentity;

@@ -1,8 +1,8 @@
 package io.quorlite.agent.cluster.recover;
 
 import io.quorlite.agent.node.StopAdvice;
-import io.quorlite.datastore.LogPosition;
-import io.quorlite.datastore.QuorumLoss;
+import io.quorlite.datastore.internal.LogPosition;
+import io.quorlite.datastore.internal.QuorumLoss;
 import io.quorlite.internal.raft.history.LogHistory;
 import io.quorlite.internal.salvage.Salvage;
 import io.quorlite.internal.storage.directory.StoppedDirectory;

@@ -2,8 +2,8 @@ package io.quorlite.agent.cluster.upgrade;
 
 import io.quorlite.members.Release;
 import io.quorlite.node.internal.admin.api.ClusterStatus;
-import io.quorlite.node.internal.admin.api.MemberStatus;
 import io.quorlite.node.internal.admin.api.MemberState;
+import io.quorlite.node.internal.admin.api.MemberStatus;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;

@@ -1,9 +1,9 @@
 package io.quorlite.agent.data.restore;
 
 import io.quorlite.backup.RestoreOptions;
-import io.quorlite.backup.RestorePlan;
-import io.quorlite.backup.RestoreProgress;
-import io.quorlite.backup.StoreContents;
+import io.quorlite.datastore.internal.RestorePlan;
+import io.quorlite.datastore.internal.RestoreProgress;
+import io.quorlite.datastore.internal.StoreContents;
 import io.quorlite.internal.auth.AccessState;
 import io.quorlite.internal.backup.BackupFiles;
 import io.quorlite.internal.backup.StoredAccess;

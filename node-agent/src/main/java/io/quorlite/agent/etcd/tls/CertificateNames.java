@@ -1,7 +1,7 @@
 package io.quorlite.agent.etcd.tls;
 
-import io.quorlite.auth.Caller;
-import io.quorlite.etcd.AccessConfig;
+import io.quorlite.datastore.internal.auth.Caller;
+import io.quorlite.etcd.internal.auth.AccessConfig;
 import io.quorlite.node.internal.cluster.pki.IpLiteral;
 import java.net.InetAddress;
 import java.net.UnknownHostException;

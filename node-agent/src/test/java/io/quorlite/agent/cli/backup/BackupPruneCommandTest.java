@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.agent.cli.CommandLines;
 import io.quorlite.agent.data.backup.BackupPruning;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.LoopbackCluster;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.backup.Passphrase;
 import io.quorlite.internal.migration.backup.TestEncryption;
 import io.quorlite.mvcc.Bytes;
@@ -104,7 +104,7 @@ class BackupPruneCommandTest {
 
     /** Creates one manual and four scheduled backups, and returns the cluster ID prefix in their names. */
     private String backups(Path directory) throws Exception {
-        try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(folder.resolve("store")))) {
+        try (MemberStore store = MemberStore.open(DatastoreConfig.inDirectory(folder.resolve("store")))) {
             store.checkLinearizable().get(30, TimeUnit.SECONDS);
             String cluster = String.format(Locale.ROOT, "%016x", store.status().clusterId())
                     .substring(0, 8);
@@ -186,7 +186,7 @@ class BackupPruneCommandTest {
     @Test
     void keepsTheLastBackupOfADatabaseThatNewerOnesOmit() throws Exception {
         Path backups = Files.createDirectory(folder.resolve("backups"));
-        try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(folder.resolve("store")))) {
+        try (MemberStore store = MemberStore.open(DatastoreConfig.inDirectory(folder.resolve("store")))) {
             store.databases().create("shop").get(30, TimeUnit.SECONDS);
             for (int i = 1; i <= 4; i++) {
                 store.put(Op.Put.of(Bytes.utf8("key"), Bytes.utf8("value"))).get(30, TimeUnit.SECONDS);
@@ -247,7 +247,7 @@ class BackupPruneCommandTest {
     }
 
     private void writeAndBackUp(String data, int writes, Path file) throws Exception {
-        try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(folder.resolve(data)))) {
+        try (MemberStore store = MemberStore.open(DatastoreConfig.inDirectory(folder.resolve(data)))) {
             store.checkLinearizable().get(30, TimeUnit.SECONDS);
             for (int i = 0; i < writes; i++) {
                 store.put(Op.Put.of(Bytes.utf8(data), Bytes.utf8("value"))).get(30, TimeUnit.SECONDS);

@@ -3,10 +3,10 @@ package io.quorlite.agent.cli.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.agent.cli.CommandLines;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
-import io.quorlite.etcd.EtcdServer;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.etcd.EtcdServerConfig;
+import io.quorlite.etcd.internal.host.RunningServer;
 import io.quorlite.node.internal.admin.routes.DatabaseRoutes;
 import io.quorlite.node.internal.admin.server.AdminServer;
 import io.quorlite.node.internal.admin.server.Routes;
@@ -41,18 +41,18 @@ class ImportCommandTest {
     Path folder;
 
     private final StringWriter err = new StringWriter();
-    private Datastore store;
-    private EtcdServer databases;
+    private MemberStore store;
+    private RunningServer databases;
     private AdminServer admin;
 
     /** Starts a node whose database list is stale: it omits databases that other clients have created. */
     @BeforeEach
     void start() throws Exception {
-        store = Datastore.open(DatastoreConfig.inDirectory(folder.resolve("data")));
+        store = MemberStore.open(DatastoreConfig.inDirectory(folder.resolve("data")));
         store.checkLinearizable().get(60, TimeUnit.SECONDS);
         DataFolder node = new DataFolder(folder.resolve("node"));
         Files.createDirectories(node.adminSocket().getParent());
-        databases = EtcdServer.start(
+        databases = RunningServer.start(
                 store,
                 EtcdServerConfig.builder()
                         .listen(UnixDomainSocketAddress.of(node.etcdSocket()))

@@ -3,8 +3,8 @@ package io.quorlite.agent.cli.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.agent.cli.CommandLines;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
 import java.io.IOException;
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 class RecoverCommandTest {
     @Test
     void surveyAdvisesNoSalvageForIntactDataThatItCannotOpen(@TempDir Path folder) throws IOException {
-        Datastore.open(DatastoreConfig.builder(folder).name("n1").build()).close();
+        MemberStore.open(DatastoreConfig.builder(folder).name("n1").build()).close();
         // the command cannot open the lock file, as on a read-only file system
         Files.delete(folder.resolve("lock"));
         Files.createDirectory(folder.resolve("lock"));

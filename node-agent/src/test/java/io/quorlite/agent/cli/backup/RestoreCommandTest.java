@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.agent.cli.CommandLines;
 import io.quorlite.agent.node.lifecycle.RestoredFolder;
-import io.quorlite.backup.StoreContents;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.ReadLevel;
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.datastore.internal.StoreContents;
 import io.quorlite.internal.backup.Passphrase;
 import io.quorlite.internal.migration.backup.TestEncryption;
 import io.quorlite.node.internal.data.restore.RestoreChanges;
@@ -79,7 +79,7 @@ class RestoreCommandTest {
         Files.createDirectory(folder.resolve("node.restoring")); // left by an interrupted attempt
         String identity = Files.readString(node.root().resolve("identity"));
 
-        Path aside = RestoredFolder.of(node, Map.of()).make(member -> Datastore.restore(backup, member), Map.of());
+        Path aside = RestoredFolder.of(node, Map.of()).make(member -> MemberStore.restore(backup, member), Map.of());
 
         assertThat(Objects.requireNonNull(aside).resolve("identity")).hasContent(identity);
         assertThat(node.config()).hasContent("name: n1");
@@ -115,7 +115,7 @@ class RestoreCommandTest {
     @Test
     void verifiesAndRestoresEtcdSnapshot() throws Exception {
         Path snapshot = folder.resolve("renamed");
-        try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(folder.resolve("other")))) {
+        try (MemberStore store = MemberStore.open(DatastoreConfig.inDirectory(folder.resolve("other")))) {
             store.checkLinearizable().get(30, TimeUnit.SECONDS);
             try (FileChannel file = store.openEtcdSnapshot(ReadLevel.LINEARIZABLE)) {
                 Files.copy(Channels.newInputStream(file), snapshot);
@@ -140,8 +140,8 @@ class RestoreCommandTest {
         assertThat(out.toString()).contains("revision 1, in etcd's format");
         assertThat(run(dryRun)).as(err.toString()).isZero();
         assertThat(out.toString()).contains("start it at about revision 1001.");
-        Datastore.restore(snapshot, DatastoreConfig.inDirectory(node.root()));
-        try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(node.root()))) {
+        MemberStore.restore(snapshot, DatastoreConfig.inDirectory(node.root()));
+        try (MemberStore store = MemberStore.open(DatastoreConfig.inDirectory(node.root()))) {
             assertThat(store.status().revision()).isGreaterThan(1_000_000_000);
         }
 
@@ -154,7 +154,7 @@ class RestoreCommandTest {
 
     private Path backup(Path directory) throws Exception {
         Path backup = folder.resolve("backup.db");
-        try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(directory))) {
+        try (MemberStore store = MemberStore.open(DatastoreConfig.inDirectory(directory))) {
             store.checkLinearizable().get(30, TimeUnit.SECONDS);
             store.backup(backup);
         }
@@ -176,7 +176,7 @@ class RestoreCommandTest {
         Files.writeString(node.config(), "name: n1\n");
         String identity = Files.readString(disk.resolve("identity"));
 
-        Path aside = RestoredFolder.of(node, Map.of()).make(member -> Datastore.restore(backup, member), Map.of());
+        Path aside = RestoredFolder.of(node, Map.of()).make(member -> MemberStore.restore(backup, member), Map.of());
 
         assertThat(node.root()).isSymbolicLink();
         assertThat(aside).hasParentRaw(node.root());
@@ -224,7 +224,7 @@ class RestoreCommandTest {
     void dryRunListsDroppedDatabases() throws Exception {
         Path node = folder.resolve("node");
         Path backup = backup(node);
-        try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(node))) {
+        try (MemberStore store = MemberStore.open(DatastoreConfig.inDirectory(node))) {
             store.databases().dataSource("orders").getConnection().close();
         }
         Files.writeString(node.resolve("config.yaml"), "name: n1\n");

@@ -3,8 +3,8 @@ package io.quorlite.agent.cli.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.agent.cli.CommandLines;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.Op;
 import io.quorlite.node.internal.cluster.pki.LeafIdentity;
@@ -121,7 +121,7 @@ class S3BackupCommandsTest {
         List<String> names = new ArrayList<>();
         byte[] noise = new byte[100_000];
         new Random(1).nextBytes(noise);
-        try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(folder.resolve("store")))) {
+        try (MemberStore store = MemberStore.open(DatastoreConfig.inDirectory(folder.resolve("store")))) {
             store.checkLinearizable().get(30, TimeUnit.SECONDS);
             String cluster = LeafIdentity.hex(store.status().clusterId()).substring(0, 8);
             for (int day = 1; day <= 5; day++) {

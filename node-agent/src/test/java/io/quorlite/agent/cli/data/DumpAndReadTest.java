@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorlite.agent.sql.shell.Mode;
 import io.quorlite.agent.sql.shell.Shell;
 import io.quorlite.agent.sql.shell.ShellSettings;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.testing.Full;
 import java.io.PrintWriter;
@@ -55,11 +55,11 @@ class DumpAndReadTest {
     @TempDir
     Path temp;
 
-    private Datastore store;
+    private MemberStore store;
 
     @BeforeEach
     void open() throws Exception {
-        store = Datastore.open(DatastoreConfig.inDirectory(temp.resolve("data")));
+        store = MemberStore.open(DatastoreConfig.inDirectory(temp.resolve("data")));
     }
 
     @AfterEach

@@ -3,9 +3,9 @@ package io.quorlite.agent.cli.data;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.agent.cli.CommandLines;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.LoopbackCluster;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.backup.EtcdSnapshot;
 import io.quorlite.internal.backup.Passphrase;
 import io.quorlite.internal.migration.backup.TestEncryption;
@@ -46,7 +46,7 @@ class SqlCommandTest {
     @BeforeEach
     void store() throws Exception {
         backup = folder.resolve("monday.db");
-        try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(folder.resolve("data")))) {
+        try (MemberStore store = MemberStore.open(DatastoreConfig.inDirectory(folder.resolve("data")))) {
             for (String size : List.of("1", "3")) {
                 store.put(Op.Put.of(
                                 Bytes.utf8("/registry/example.com/widgets/demo/w1"),
@@ -81,7 +81,7 @@ class SqlCommandTest {
                 .contains("The node is not running.")
                 .contains("up to revision 3")
                 .doesNotContain("Raft log");
-        try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(folder.resolve("data")))) {
+        try (MemberStore store = MemberStore.open(DatastoreConfig.inDirectory(folder.resolve("data")))) {
             assertThat(store.revision()).isEqualTo(3);
             assertThat(sql("--data-dir", folder.resolve("data"), "--stopped", "-c", KEYS))
                     .isEqualTo(9);
@@ -94,7 +94,7 @@ class SqlCommandTest {
     void showsEntriesThatAreOnlyInLogOfKilledNode() throws Exception {
         Path database = folder.resolve("data/db/quorlite.db");
         Path before = Files.copy(database, folder.resolve("before.db"));
-        try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(folder.resolve("data")))) {
+        try (MemberStore store = MemberStore.open(DatastoreConfig.inDirectory(folder.resolve("data")))) {
             store.put(Op.Put.of(Bytes.utf8("later"), Bytes.utf8("1"))).join();
         }
         Files.copy(before, database, StandardCopyOption.REPLACE_EXISTING);

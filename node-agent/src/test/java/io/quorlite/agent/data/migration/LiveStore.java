@@ -1,10 +1,10 @@
 package io.quorlite.agent.data.migration;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.ReadLevel;
-import io.quorlite.etcd.EtcdServer;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.etcd.EtcdServerConfig;
+import io.quorlite.etcd.internal.host.RunningServer;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
 import io.quorlite.mvcc.KeyValue;
@@ -19,17 +19,17 @@ import org.jspecify.annotations.Nullable;
 
 /** An in-process single-node datastore with an etcd API server. */
 public final class LiveStore implements AutoCloseable {
-    private final Datastore store;
-    private final EtcdServer server;
+    private final MemberStore store;
+    private final RunningServer server;
 
     public LiveStore(Path directory) throws Exception {
-        store = Datastore.open(DatastoreConfig.inDirectory(directory));
+        store = MemberStore.open(DatastoreConfig.inDirectory(directory));
         store.checkLinearizable().get(30, TimeUnit.SECONDS);
-        server = EtcdServer.start(
+        server = RunningServer.start(
                 store, EtcdServerConfig.builder().listen("127.0.0.1", 0).build());
     }
 
-    Datastore store() {
+    MemberStore store() {
         return store;
     }
 

@@ -3,8 +3,8 @@ package io.quorlite.agent.data.restore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.agent.cli.CommandLines;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.backup.Passphrase;
 import io.quorlite.internal.migration.backup.TestEncryption;
 import io.quorlite.node.internal.data.restore.DecryptedFile;
@@ -52,7 +52,7 @@ class DecryptedFileTest {
         Path shorter = Files.writeString(folder.resolve("shorter"), "battery\n");
         Path files = Files.createDirectory(folder.resolve("files"));
         Path encrypted = files.resolve("backup");
-        try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(folder.resolve("data")))) {
+        try (MemberStore store = MemberStore.open(DatastoreConfig.inDirectory(folder.resolve("data")))) {
             store.checkLinearizable().get(30, TimeUnit.SECONDS);
             Path backup = folder.resolve("backup.db");
             store.backup(backup);

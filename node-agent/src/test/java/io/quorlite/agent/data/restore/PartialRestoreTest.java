@@ -8,9 +8,9 @@ import com.google.gson.JsonParser;
 import io.quorlite.agent.cli.CommandLines;
 import io.quorlite.agent.data.keys.FileKeys;
 import io.quorlite.agent.data.keys.ScratchSpace;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.ReadLevel;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.backup.EtcdSnapshot;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
@@ -66,7 +66,7 @@ class PartialRestoreTest {
     private static Path folder;
 
     private static StoreNode node;
-    private static Datastore store;
+    private static MemberStore store;
     private static int files;
 
     private String output = "";
@@ -235,7 +235,7 @@ class PartialRestoreTest {
         keys.put("/big/value", "x".repeat(REQUEST_BYTES_MAX));
         keys.put("/big/small", "1");
         Path backup = folder.resolve("other.db");
-        try (Datastore other = Datastore.open(DatastoreConfig.inDirectory(folder.resolve("other")))) {
+        try (MemberStore other = MemberStore.open(DatastoreConfig.inDirectory(folder.resolve("other")))) {
             keys.forEach((key, value) ->
                     other.put(Op.Put.of(Bytes.utf8(key), Bytes.utf8(value))).join());
             other.backup(backup);
@@ -417,7 +417,7 @@ class PartialRestoreTest {
     void stoppedNodePreviewsAgainstItsDataAndContinuesIfThatIsUnreadable() throws Exception {
         Path data = folder.resolve("stopped");
         Path backup = folder.resolve("stopped.db");
-        try (Datastore stopped = Datastore.open(DatastoreConfig.inDirectory(data))) {
+        try (MemberStore stopped = MemberStore.open(DatastoreConfig.inDirectory(data))) {
             stopped.put(Op.Put.of(Bytes.utf8("/registry/pods/a/b"), Bytes.utf8("1")))
                     .join();
             stopped.backup(backup);

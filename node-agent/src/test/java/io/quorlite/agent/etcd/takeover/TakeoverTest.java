@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorlite.agent.etcd.peer.EtcdPeerPort;
 import io.quorlite.agent.etcd.peer.PeerServer;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.ReadLevel;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.etcdformat.DatabaseFixture;
 import io.quorlite.internal.etcdformat.WalFixture;
 import io.quorlite.internal.storage.directory.MemberIdentity;
@@ -138,7 +138,7 @@ class TakeoverTest {
         }
         assertThat(identity.clusterId()).isEqualTo(CLUSTER);
         assertThat(identity.memberId()).isEqualTo(1);
-        try (Datastore store = Datastore.open(DatastoreConfig.builder(etcd(1).root())
+        try (MemberStore store = MemberStore.open(DatastoreConfig.builder(etcd(1).root())
                 .name(identity.name())
                 .clusterToken(identity.clusterToken())
                 .build())) {

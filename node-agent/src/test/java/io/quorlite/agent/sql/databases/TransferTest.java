@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorlite.agent.sql.databases.Transfer.Progress;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.LoopbackCluster;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.jdbc.session.internal.ImportStatements;
 import io.quorlite.jdbc.session.internal.RequestEffects;
 import io.quorlite.node.internal.support.error.AgentException;
@@ -113,13 +113,13 @@ class TransferTest {
     private Path folder;
 
     private Path file;
-    private Datastore store;
+    private MemberStore store;
     private DataSource target;
 
     @BeforeEach
     void open() throws Exception {
         file = folder.resolve("a shop.db");
-        store = Datastore.open(DatastoreConfig.builder(folder.resolve("data"))
+        store = MemberStore.open(DatastoreConfig.builder(folder.resolve("data"))
                 .sqlFunction("same", 1, true, arguments -> arguments.get(0))
                 .sqlCollation("backwards", Comparator.<String>reverseOrder())
                 .build());
@@ -455,7 +455,7 @@ class TransferTest {
             importFile();
             assertThat(chunks).hasValueGreaterThanOrEqualTo(6); // 3 calls until the leader stops, then all 3 MB again
             cluster.start(leader);
-            for (Datastore member : cluster.members()) {
+            for (MemberStore member : cluster.members()) {
                 target = member.databases().dataSource("shop");
                 assertThat(value("SELECT length(name) FROM staff WHERE id = 2")).isEqualTo("3000000");
             }
@@ -716,7 +716,7 @@ class TransferTest {
             target = cluster.member(cluster.follower()).databases().dataSource("shop");
             importFile();
             assertThat(staleIndexes).isEqualTo(Map.of("i", "rebuilt"));
-            for (Datastore member : cluster.members()) {
+            for (MemberStore member : cluster.members()) {
                 target = member.databases().dataSource("shop");
                 assertThat(value("SELECT a FROM t INDEXED BY i WHERE lower(a) = 'a'"))
                         .isEqualTo("a");

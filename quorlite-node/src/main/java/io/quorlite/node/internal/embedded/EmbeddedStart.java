@@ -1,8 +1,8 @@
 package io.quorlite.node.internal.embedded;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
-import io.quorlite.datastore.QuorumLoss;
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.datastore.internal.QuorumLoss;
 import io.quorlite.internal.storage.directory.IdentityFile;
 import io.quorlite.internal.storage.directory.MemberIdentity;
 import io.quorlite.jdbc.session.internal.HeapBudget;
@@ -204,7 +204,7 @@ public record EmbeddedStart(
     }
 
     @Override
-    public void opened(Datastore store) throws IOException {
+    public void opened(MemberStore store) throws IOException {
         NodeLauncher.APPLICATION.claim(folder);
         JoinTicket.delete(folder); // the store has saved the ticket's IDs
     }

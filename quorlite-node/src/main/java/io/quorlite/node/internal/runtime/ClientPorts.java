@@ -1,9 +1,9 @@
 package io.quorlite.node.internal.runtime;
 
-import io.quorlite.etcd.AccessConfig;
-import io.quorlite.etcd.EtcdServer;
 import io.quorlite.etcd.EtcdServerConfig;
 import io.quorlite.etcd.internal.ServerHostSettings;
+import io.quorlite.etcd.internal.auth.AccessConfig;
+import io.quorlite.etcd.internal.host.RunningServer;
 import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.internal.storage.files.FileModes;
 import io.quorlite.internal.support.EventLoops;
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 final class ClientPorts {
     private ClientPorts() {}
 
-    static EtcdServer start(
+    static RunningServer start(
             LocalNode node,
             NodeSettings settings,
             DataFolder folder,
@@ -40,7 +40,7 @@ final class ClientPorts {
         // A socket is created with the umask, and its clients act as root. Close its directory until it is private.
         String mode = FileModes.get(folder.run());
         FileModes.set(folder.run(), "rwx------");
-        EtcdServer server = listen(node, settings, folder, security, frontEnd);
+        RunningServer server = listen(node, settings, folder, security, frontEnd);
         try {
             if (Files.exists(folder.etcdSocket())) {
                 FileModes.set(folder.etcdSocket(), DurableFile.OWNER_ONLY);
@@ -53,7 +53,7 @@ final class ClientPorts {
         }
     }
 
-    private static EtcdServer listen(
+    private static RunningServer listen(
             LocalNode node,
             NodeSettings settings,
             DataFolder folder,
@@ -64,21 +64,22 @@ final class ClientPorts {
                 .electionTimeout(settings.electionTimeout())
                 .requestBytesMax(settings.requestBytesMax())
                 .pageOrigins(settings.pageOrigins());
-        CompletableFuture<EtcdServer> started = new CompletableFuture<>();
+        CompletableFuture<RunningServer> started = new CompletableFuture<>();
         // Rendering the metrics reads the status of the Raft log and of the disk, so it must not run on an event loop
         // that serves clients.
         Supplier<CompletableFuture<String>> nodeMetrics =
                 () -> started.thenApplyAsync(server -> NodeMetrics.text(node, server));
-        EtcdServer server = frontEnd != null
+        RunningServer server = frontEnd != null
                 ? frontEnd.startServer(node.store(), config.listen(localSocket(folder)), nodeMetrics)
-                : EtcdServer.start(
+                : RunningServer.start(
                         node.store(),
                         complete(config, settings, folder, security),
                         ServerHostSettings.DEFAULT
                                 .withListeners(optionalListeners(settings, security))
                                 .withHostMetrics(nodeMetrics)
                                 .withNativeTls(MemoryProfile.current().equals("standard"))
-                                .withRoles(EtcdCaller::roleOf));
+                                .withRoles(EtcdCaller::roleOf)
+                                .withAccess(access(settings)));
         started.complete(server);
         return server;
     }
@@ -100,9 +101,12 @@ final class ClientPorts {
                 config.listen("127.0.0.1", 0); // the server needs an address
             }
         }
-        // No login is needed on the Unix socket, which file permissions protect, or with an admin or node certificate.
-        config.access(new AccessConfig(settings.tokens(), AccessConfig.DEFAULT.bcryptCost(), EtcdCaller::of, true));
         return config.build();
+    }
+
+    /** No login is needed on the Unix socket, which file permissions protect, or with an admin or node certificate. */
+    private static AccessConfig access(NodeSettings settings) {
+        return new AccessConfig(settings.tokens(), AccessConfig.DEFAULT.bcryptCost(), EtcdCaller::of, true);
     }
 
     private static List<ClientListener> optionalListeners(NodeSettings settings, @Nullable Security security) {

@@ -1,9 +1,9 @@
 package io.quorlite.node.internal.runtime;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
-import io.quorlite.etcd.EtcdServer;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.etcd.EtcdServerConfig;
+import io.quorlite.etcd.internal.host.RunningServer;
 import io.quorlite.node.internal.admin.api.ClusterStatus;
 import io.quorlite.node.internal.admin.api.NodeStatus;
 import io.quorlite.node.internal.admin.routes.DefragRoute;
@@ -29,15 +29,15 @@ public interface FrontEnd extends StartRepair, DefragRoute.Peers, AutoCloseable 
     boolean prepare(Configuration configuration) throws IOException, InterruptedException;
 
     /** Completes the configuration with the member's identity and peer port, and opens the store. */
-    Datastore openStore(DatastoreConfig.Builder config) throws IOException, InterruptedException;
+    MemberStore openStore(DatastoreConfig.Builder config) throws IOException, InterruptedException;
 
     /**
      * Completes the configuration, which has only the Unix socket for local tools, and starts the server.
      *
      * @param nodeMetrics supplies the metrics that a metrics port serves after the server's own
      */
-    EtcdServer startServer(
-            Datastore store, EtcdServerConfig.Builder config, Supplier<CompletableFuture<String>> nodeMetrics)
+    RunningServer startServer(
+            MemberStore store, EtcdServerConfig.Builder config, Supplier<CompletableFuture<String>> nodeMetrics)
             throws IOException, InterruptedException;
 
     NodeStatus.Addresses addresses();
@@ -58,7 +58,7 @@ public interface FrontEnd extends StartRepair, DefragRoute.Peers, AutoCloseable 
     NodeStatus statusOf(Member member) throws IOException;
 
     /** Reports to the launcher that the node is ready. Called after the node's first linearizable read; may block. */
-    void ready(Datastore store) throws InterruptedException;
+    void ready(MemberStore store) throws InterruptedException;
 
     /** Called in the JVM's shutdown hook, after a signal or a stop request has closed the node. */
     void stoppedOnRequest();

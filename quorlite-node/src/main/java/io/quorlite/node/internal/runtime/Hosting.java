@@ -1,7 +1,7 @@
 package io.quorlite.node.internal.runtime;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.node.internal.host.config.Configuration;
 import java.io.IOException;
 
@@ -19,7 +19,7 @@ public interface Hosting {
     }
 
     /** Called after the store has locked the directory, and the directory for sockets exists. */
-    void opened(Datastore store) throws IOException;
+    void opened(MemberStore store) throws IOException;
 
     /** Called after the settings of the log have changed. */
     default void logSettingsChanged(Configuration configuration) {}

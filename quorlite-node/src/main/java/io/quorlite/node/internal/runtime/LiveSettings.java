@@ -1,7 +1,7 @@
 package io.quorlite.node.internal.runtime;
 
-import io.quorlite.datastore.Datastore;
-import io.quorlite.etcd.EtcdServer;
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.etcd.internal.host.RunningServer;
 import io.quorlite.node.internal.cluster.settings.ClusterSettings;
 import io.quorlite.node.internal.host.config.Configuration;
 import io.quorlite.node.internal.host.config.SettingKey;
@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The action that applies a {@linkplain SettingKey.Change#LIVE live} setting to the running node. */
 record LiveSettings(
-        Datastore store,
-        EtcdServer server,
+        MemberStore store,
+        RunningServer server,
         @Nullable Security security,
         ClusterSettings shared,
         Registration registration,

@@ -1,8 +1,8 @@
 package io.quorlite.node.internal.runtime;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
-import io.quorlite.etcd.EtcdServer;
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.etcd.internal.host.RunningServer;
 import io.quorlite.internal.node.HostSettings;
 import io.quorlite.internal.storage.directory.IdentityFile;
 import io.quorlite.internal.storage.directory.MemberIdentity;
@@ -60,8 +60,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Node implements AutoCloseable {
 
-    private final Datastore store;
-    private final EtcdServer server;
+    private final MemberStore store;
+    private final RunningServer server;
     private final StatusSource status;
     private final RunningConfiguration configuration;
     private final Routes routes;
@@ -70,8 +70,8 @@ public final class Node implements AutoCloseable {
     private final NodeComponents components;
 
     private Node(
-            Datastore store,
-            EtcdServer server,
+            MemberStore store,
+            RunningServer server,
             StatusSource status,
             RunningConfiguration configuration,
             Routes routes,
@@ -130,9 +130,9 @@ public final class Node implements AutoCloseable {
         }
 
         boolean hadData = folder.hasData();
-        Datastore store = components.add(
+        MemberStore store = components.add(
                 frontEnd == null
-                        ? Datastore.open(datastore(settings, folder, security, hosting), HostSettings.DEFAULT)
+                        ? MemberStore.open(datastore(settings, folder, security, hosting), HostSettings.DEFAULT)
                         : frontEnd.openStore(settings.datastore()));
         StatusSource.publishStarting(store.membership());
         Configuration firstStart = !hadData && isEmptyFounder(store, folder) ? configuration : null;
@@ -157,7 +157,7 @@ public final class Node implements AutoCloseable {
             status.reportWarnings(frontEnd::warnings);
             frontEnd.serveDefragmentation(defragmentation::defragmentLocally);
         }
-        EtcdServer server = components.add(ClientPorts.start(local, settings, folder, security, frontEnd));
+        RunningServer server = components.add(ClientPorts.start(local, settings, folder, security, frontEnd));
         status.serving(server.reachedLimits());
         UsageSettings.of(configuration).applyTo(server.usage());
         Admissions admissions = security == null ? null : security.admissions(store);
@@ -246,7 +246,7 @@ public final class Node implements AutoCloseable {
     }
 
     /** Returns whether a new store neither joins a cluster nor has taken over etcd's data. */
-    private static boolean isEmptyFounder(Datastore store, DataFolder folder) throws IOException {
+    private static boolean isEmptyFounder(MemberStore store, DataFolder folder) throws IOException {
         MemberIdentity identity = IdentityFile.find(folder.root());
         return identity != null && !identity.initialMembers().isEmpty() && store.revision() <= 1;
     }
@@ -277,7 +277,7 @@ public final class Node implements AutoCloseable {
 
     private static LocalNode local(
             NodeSettings settings,
-            Datastore store,
+            MemberStore store,
             @Nullable Security security,
             @Nullable FrontEnd frontEnd,
             Hosting hosting) {
@@ -299,14 +299,14 @@ public final class Node implements AutoCloseable {
                 hosting::stop);
     }
 
-    private static ActivityLog.Certificates certificates(Datastore store, @Nullable Security security) {
+    private static ActivityLog.Certificates certificates(MemberStore store, @Nullable Security security) {
         return security == null
                 ? ActivityLog.Certificates.NONE
                 : new ActivityLog.Certificates(
                         security::certificateExpiry, () -> new CaRecords(store.system()).names());
     }
 
-    public Datastore store() {
+    public MemberStore store() {
         return store;
     }
 
@@ -344,7 +344,7 @@ public final class Node implements AutoCloseable {
         return configuration;
     }
 
-    public EtcdServer server() {
+    public RunningServer server() {
         return server;
     }
 

@@ -1,8 +1,8 @@
 package io.quorlite.node.internal.runtime;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
-import io.quorlite.etcd.TokenSettings;
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.etcd.internal.auth.TokenSettings;
 import io.quorlite.internal.memory.HeapLimits;
 import io.quorlite.node.internal.cluster.pki.LeafIdentity;
 import io.quorlite.node.internal.data.backup.BackupSettings;
@@ -358,7 +358,7 @@ public record NodeSettings(
      * cluster metadata. Called on a cluster's first node, so that nodes that join later need not configure these
      * numbers.
      */
-    void setTargets(Datastore store) throws IOException {
+    void setTargets(MemberStore store) throws IOException {
         DatastoreWaits.awaitOrThrowIo(store.system().sync(), "reading the cluster metadata");
         if (targets.equals(RoleTargets.DEFAULT)
                 && store.system().get(RoleTargets.RECORD_NAME).isPresent()) {

@@ -1,6 +1,6 @@
 package io.quorlite.node.internal.runtime;
 
-import io.quorlite.datastore.Datastore;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.internal.support.Loggers;
 import io.quorlite.node.internal.host.config.DataFolder;
@@ -32,7 +32,7 @@ final class PeerRecorder implements AutoCloseable {
         void write(Peers peers) throws IOException;
     }
 
-    private final Datastore store;
+    private final MemberStore store;
     private final Output output;
     // Discards late tasks, because the default policy takes a lock that the interrupt of a hung write holds.
     private final ScheduledExecutorService thread = new ScheduledThreadPoolExecutor(
@@ -43,7 +43,7 @@ final class PeerRecorder implements AutoCloseable {
     private volatile Peers recorded;
     private boolean failing; // accessed only by the recorder's thread
 
-    private PeerRecorder(Datastore store, Peers recorded, Output output, long closeMillis) {
+    private PeerRecorder(MemberStore store, Peers recorded, Output output, long closeMillis) {
         this.store = store;
         this.recorded = recorded;
         this.output = output;
@@ -54,10 +54,10 @@ final class PeerRecorder implements AutoCloseable {
      * Starts recording.
      *
      * @param secured whether the cluster has its own CA. If not, a node has the file only while it has a peer: such a
-     *     cluster can grow through the bare {@link Datastore}, and an outdated file would then declare the node the
+     *     cluster can grow through the bare {@link MemberStore}, and an outdated file would then declare the node the
      *     only member
      */
-    static PeerRecorder start(DataFolder folder, Datastore store, boolean secured) {
+    static PeerRecorder start(DataFolder folder, MemberStore store, boolean secured) {
         Output output = peers -> {
             if (secured || !peers.others().isEmpty()) {
                 peers.write(folder);
@@ -77,7 +77,7 @@ final class PeerRecorder implements AutoCloseable {
         }
     }
 
-    static PeerRecorder start(Datastore store, Peers recorded, Output output, long pollMillis, long closeMillis) {
+    static PeerRecorder start(MemberStore store, Peers recorded, Output output, long pollMillis, long closeMillis) {
         PeerRecorder recorder = new PeerRecorder(store, recorded, output, closeMillis);
         store.system().listen(recorder::queueUpdate);
         var unused = recorder.thread.scheduleWithFixedDelay(recorder::update, 0, pollMillis, TimeUnit.MILLISECONDS);

@@ -1,8 +1,8 @@
 package io.quorlite.node.internal.runtime;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreStatus;
-import io.quorlite.datastore.LogPosition;
+import io.quorlite.datastore.internal.LogPosition;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.salvage.Salvage;
 import io.quorlite.internal.storage.files.DataFile;
 import io.quorlite.internal.storage.files.DurableFile;
@@ -67,7 +67,7 @@ public record Peers(String clusterId, List<Peer> others) {
      * is replayed, uses the admin address in {@code cached}. If {@code members} does not include this member, as after
      * its removal or early in its join, the list may be outdated, so the cached peers of the same cluster are kept too.
      */
-    static Peers of(Datastore store, List<Member> members, Peers cached) {
+    static Peers of(MemberStore store, List<Member> members, Peers cached) {
         DatastoreStatus status = store.status();
         long self = status.replication().memberId();
         String clusterId = NodeRecord.hex(status.clusterId());
@@ -96,7 +96,7 @@ public record Peers(String clusterId, List<Peer> others) {
         return addresses;
     }
 
-    private static Peer peer(Datastore store, Member member, Peers cached) {
+    private static Peer peer(MemberStore store, Member member, Peers cached) {
         String id = NodeRecord.hex(member.id());
         String peer = member.peerAddress().toString();
         Optional<NodeRecord> record =

@@ -1,7 +1,7 @@
 package io.quorlite.node.internal.runtime;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.SystemRecords;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.internal.support.Loggers;
 import io.quorlite.mvcc.Bytes;
@@ -31,7 +31,7 @@ final class Registration implements AutoCloseable {
     private static final long PAUSE_MILLIS = 200;
     private static final long CALL_SECONDS = 5;
 
-    private final Datastore store;
+    private final MemberStore store;
     private final @Nullable NodeRecord nodeRecord;
 
     // One queued task is enough, because a task reads the newest configuration. The thread exits when it is idle.
@@ -50,7 +50,7 @@ final class Registration implements AutoCloseable {
      *
      * @param nodeRecord null for a node without an admin port
      */
-    Registration(Datastore store, @Nullable NodeRecord nodeRecord, Configuration configuration) {
+    Registration(MemberStore store, @Nullable NodeRecord nodeRecord, Configuration configuration) {
         this.store = store;
         this.nodeRecord = nodeRecord;
         this.configuration = configuration;

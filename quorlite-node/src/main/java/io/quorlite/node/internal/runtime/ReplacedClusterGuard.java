@@ -1,6 +1,6 @@
 package io.quorlite.node.internal.runtime;
 
-import io.quorlite.datastore.Datastore;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.storage.files.DataFile;
 import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.internal.support.DaemonThreads;
@@ -46,7 +46,7 @@ final class ReplacedClusterGuard implements AutoCloseable {
     private static final int POLLS_BETWEEN_WARNINGS = 30;
 
     private final DataFolder folder;
-    private final Datastore store;
+    private final MemberStore store;
     private final SplitBrainCheck splitBrainCheck;
     private final PeerRecorder peers;
     private final CompletableFuture<Void> replaced = new CompletableFuture<>();
@@ -57,7 +57,7 @@ final class ReplacedClusterGuard implements AutoCloseable {
     private int pollsUntilWarning;
 
     private ReplacedClusterGuard(
-            DataFolder folder, Datastore store, SplitBrainCheck splitBrainCheck, PeerRecorder peers) {
+            DataFolder folder, MemberStore store, SplitBrainCheck splitBrainCheck, PeerRecorder peers) {
         this.folder = folder;
         this.store = store;
         this.splitBrainCheck = splitBrainCheck;
@@ -109,7 +109,7 @@ final class ReplacedClusterGuard implements AutoCloseable {
      * force-single}.
      */
     static ReplacedClusterGuard watch(
-            DataFolder folder, Datastore store, SplitBrainCheck splitBrainCheck, PeerRecorder peers) {
+            DataFolder folder, MemberStore store, SplitBrainCheck splitBrainCheck, PeerRecorder peers) {
         ReplacedClusterGuard watch = new ReplacedClusterGuard(folder, store, splitBrainCheck, peers);
         var unused = watch.thread.scheduleWithFixedDelay(watch::checkAndLog, 0, POLL_MILLIS, TimeUnit.MILLISECONDS);
         return watch;

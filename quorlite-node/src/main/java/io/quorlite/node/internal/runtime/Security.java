@@ -1,7 +1,7 @@
 package io.quorlite.node.internal.runtime;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreStatus;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.support.Loggers;
 import io.quorlite.jdbc.session.internal.TlsContexts;
 import io.quorlite.node.internal.admin.routes.NodeCleanup;
@@ -140,7 +140,7 @@ final class Security implements AutoCloseable {
         return new SplitBrainCheck(context(certificates.peerSecurity().identity()));
     }
 
-    ReplacedClusterGuard watchOldCluster(Datastore store, PeerRecorder peers) {
+    ReplacedClusterGuard watchOldCluster(MemberStore store, PeerRecorder peers) {
         return ReplacedClusterGuard.watch(folder, store, splitBrainCheck(), peers);
     }
 
@@ -148,7 +148,7 @@ final class Security implements AutoCloseable {
      * Creates the cluster's CA and this node's certificates if they do not exist yet. Then starts tracking the trusted
      * CAs and revocations in the cluster metadata.
      */
-    void begin(Datastore store) throws IOException {
+    void begin(MemberStore store) throws IOException {
         RestoredCa.commit(
                 certificates.directory(), store.system(), store.status().clusterId());
         InheritedClients clients = new InheritedClients(store.system(), InstantSource.system());
@@ -189,7 +189,7 @@ final class Security implements AutoCloseable {
      * @param security null if the node has no TLS, or gets its certificates from files
      * @throws AgentException if the cluster has no CA of its own, or this node cannot decrypt the CA's private key
      */
-    static byte[] exportCa(@Nullable Security security, Datastore store) throws IOException {
+    static byte[] exportCa(@Nullable Security security, MemberStore store) throws IOException {
         if (security == null) {
             throw new AgentException(
                     ExitCode.USAGE,
@@ -220,7 +220,7 @@ final class Security implements AutoCloseable {
         }
     }
 
-    private KeyEncryptionKeys keys(Datastore store) {
+    private KeyEncryptionKeys keys(MemberStore store) {
         return new KeyEncryptionKeys(certificates.directory(), store.system());
     }
 
@@ -228,7 +228,7 @@ final class Security implements AutoCloseable {
      * Creates the component that processes join requests. Call it after {@link #begin}, which creates the
      * key-encryption key that is needed to issue certificates.
      */
-    Admissions admissions(Datastore store) throws IOException {
+    Admissions admissions(MemberStore store) throws IOException {
         Admissions.Settings admission =
                 new Admissions.Settings(store.status().clusterId(), Version.current(), settings.certificateLifetime());
         return new Admissions(
@@ -241,7 +241,7 @@ final class Security implements AutoCloseable {
                 InstantSource.system());
     }
 
-    JoinReconciler joinReconciler(Datastore store, Admissions admissions) {
+    JoinReconciler joinReconciler(MemberStore store, Admissions admissions) {
         return new JoinReconciler(
                 store.system(),
                 store.membership(),
@@ -251,7 +251,7 @@ final class Security implements AutoCloseable {
     }
 
     /** Starts the task that advances a CA rotation while this node is the leader. */
-    CaRotation rotation(Datastore store) {
+    CaRotation rotation(MemberStore store) {
         CaRotation rotation = new CaRotation(
                 store.system(),
                 store.membership(),

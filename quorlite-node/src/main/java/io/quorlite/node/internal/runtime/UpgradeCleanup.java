@@ -1,6 +1,6 @@
 package io.quorlite.node.internal.runtime;
 
-import io.quorlite.datastore.Datastore;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.internal.support.FileTrees;
 import io.quorlite.internal.support.Loggers;
@@ -19,7 +19,7 @@ final class UpgradeCleanup {
     private UpgradeCleanup() {}
 
     /** Registers a listener that deletes the upgrade directory when the upgrade is finalized. */
-    static void deleteOnFinalize(Datastore store, DataFolder folder) {
+    static void deleteOnFinalize(MemberStore store, DataFolder folder) {
         store.version().listen(() -> {
             LOG.info("the cluster version is now {}", store.version().current());
             // A listener must not block, so another thread deletes the files.

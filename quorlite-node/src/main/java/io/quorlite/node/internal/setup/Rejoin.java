@@ -1,6 +1,6 @@
 package io.quorlite.node.internal.setup;
 
-import io.quorlite.datastore.Datastore;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.storage.directory.DirectoryLock;
 import io.quorlite.internal.storage.directory.IdentityFile;
 import io.quorlite.internal.storage.directory.MemberIdentity;
@@ -292,7 +292,7 @@ record Rejoin(DataFolder folder, NodeSettings node) {
     }
 
     private void awaitJoined(Node running) {
-        Datastore store = running.store();
+        MemberStore store = running.store();
         PendingJoins pending = new PendingJoins(store.system());
         try {
             var terminated = store.terminated();

@@ -3,10 +3,10 @@ package io.quorlite.node.internal.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
-import io.quorlite.auth.AuthChange;
-import io.quorlite.auth.Caller;
-import io.quorlite.auth.Permission;
-import io.quorlite.datastore.Datastore;
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.datastore.internal.auth.AuthChange;
+import io.quorlite.datastore.internal.auth.Caller;
+import io.quorlite.datastore.internal.auth.Permission;
 import io.quorlite.etcd.internal.auth.SqlTokenRecords;
 import io.quorlite.internal.support.EventLoops;
 import io.quorlite.jdbc.session.internal.Pem;
@@ -124,7 +124,7 @@ class AccessMatrixTest {
     private Node node;
 
     @SuppressWarnings("NullAway.Init")
-    private Datastore store;
+    private MemberStore store;
 
     private boolean secured;
     private boolean enabled;

@@ -1,12 +1,12 @@
 package io.quorlite.node.internal.runtime;
 
-import io.quorlite.datastore.Datastore;
+import io.quorlite.datastore.internal.MemberStore;
 import java.io.IOException;
 
 /** The host of a node in a test's JVM. */
 final class NoHosting implements Hosting {
     @Override
-    public void opened(Datastore store) throws IOException {}
+    public void opened(MemberStore store) throws IOException {}
 
     @Override
     public void stop() {

@@ -4,8 +4,8 @@ import static io.quorlite.datastore.LoopbackCluster.get;
 import static io.quorlite.testing.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.GrowingCluster;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.node.internal.admin.api.NodeRecord;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.runtime.Peers.Peer;
@@ -40,7 +40,7 @@ class PeerRecorderTest {
 
     private final List<Peers> written = new CopyOnWriteArrayList<>();
     private GrowingCluster cluster;
-    private Datastore first;
+    private MemberStore first;
 
     @BeforeEach
     void found() throws Exception {
@@ -155,7 +155,7 @@ class PeerRecorderTest {
 
     @Test
     void memberOutsideConfigurationKeepsCachedPeers() throws Exception {
-        Datastore joining = cluster.invite("third", 3);
+        MemberStore joining = cluster.invite("third", 3);
         Peers cached = peers(new Peer(NodeRecord.hex(1), "first", "127.0.0.1:1", "127.0.0.1:2"));
         try (PeerRecorder recorder = PeerRecorder.start(joining, cached, written::add, NEVER, NEVER)) {
             assertThat(recorder.current()).isEqualTo(cached);
@@ -194,7 +194,7 @@ class PeerRecorderTest {
 
     @Test
     void joiningMemberNeitherUsesPeersOfEarlierClusterNorDeclaresItselfAlone() throws Exception {
-        Datastore joining = cluster.invite("third", 3);
+        MemberStore joining = cluster.invite("third", 3);
         Peers earlier = new Peers(NodeRecord.hex(7), List.of(new Peer(NodeRecord.hex(1), "old", "127.0.0.1:1", null)));
         try (PeerRecorder recorder = PeerRecorder.start(joining, earlier, written::add, NEVER, NEVER)) {
             assertThat(recorder.current()).isEqualTo(peers());

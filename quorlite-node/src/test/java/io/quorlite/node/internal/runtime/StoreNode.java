@@ -1,6 +1,6 @@
 package io.quorlite.node.internal.runtime;
 
-import io.quorlite.datastore.Datastore;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.node.internal.host.config.Configuration;
 import io.quorlite.node.internal.host.config.SettingKey;
 import io.quorlite.testing.FreePorts;
@@ -31,7 +31,7 @@ public final class StoreNode implements AutoCloseable {
         return new StoreNode(Node.start(settings, configuration, () -> configuration, null, new NoHosting()));
     }
 
-    public Datastore store() {
+    public MemberStore store() {
         return node.store();
     }
 

@@ -3,6 +3,7 @@ package io.quorlite.testkit.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.jdbc.QuorliteDataSource;
 import io.quorlite.jdbc.session.Transaction.ReadLevel;
 import io.quorlite.testing.Full;
@@ -49,7 +50,7 @@ class WithoutQuorumTest {
             assertThat(state(committing::commit)).isEqualTo("08007");
             // The commit may time out before the leader steps down, and a write that the step-down interrupts reports
             // 40001.
-            while (member.store().recentReplication().isLeader()) {
+            while (MemberStore.of(member.store()).recentReplication().isLeader()) {
                 TimeUnit.MILLISECONDS.sleep(10); // limited by the class's timeout
             }
             assertThat(state(() -> run(connection, "INSERT INTO t VALUES ('never')")))

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import io.quorlite.agent.cli.InProcessCommand;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
-import io.quorlite.etcd.EtcdServer;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.etcd.EtcdServerConfig;
+import io.quorlite.etcd.internal.host.RunningServer;
 import io.quorlite.faults.CommandResult;
 import io.quorlite.faults.Waiting;
 import io.quorlite.faults.cluster.Commands;
@@ -101,9 +101,9 @@ class CliContractTest {
     /** Imports two keys from a store in this JVM, and exports them to another. */
     private void checkMigration() throws Exception {
         Path socket = cluster.folder().resolve("other.sock");
-        try (Datastore store =
-                Datastore.open(DatastoreConfig.inDirectory(cluster.folder().resolve("other")))) {
-            EtcdServer server = EtcdServer.start(
+        try (MemberStore store =
+                MemberStore.open(DatastoreConfig.inDirectory(cluster.folder().resolve("other")))) {
+            RunningServer server = RunningServer.start(
                     store,
                     EtcdServerConfig.builder()
                             .listen(UnixDomainSocketAddress.of(socket))

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.quorlite.agent.cli.InProcessCommand;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
-import io.quorlite.etcd.EtcdServer;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.etcd.EtcdServerConfig;
+import io.quorlite.etcd.internal.host.RunningServer;
 import io.quorlite.faults.CommandResult;
 import io.quorlite.faults.Waiting;
 import io.quorlite.internal.storage.files.DurableFile;
@@ -226,9 +226,9 @@ class PrivateDataIT {
         ok("restore ~/target/manual.db --yes");
         Path socket = Files.createDirectory(cluster.folder().resolve("private"), FileModes.of("rwx------"))
                 .resolve("s");
-        try (Datastore store =
-                Datastore.open(DatastoreConfig.inDirectory(cluster.folder().resolve("embedded")))) {
-            EtcdServer server = EtcdServer.start(
+        try (MemberStore store =
+                MemberStore.open(DatastoreConfig.inDirectory(cluster.folder().resolve("embedded")))) {
+            RunningServer server = RunningServer.start(
                     store,
                     EtcdServerConfig.builder()
                             .listen(UnixDomainSocketAddress.of(socket))

@@ -3,10 +3,10 @@ package io.quorlite.systemtests.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
-import io.quorlite.etcd.EtcdServer;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.etcd.EtcdServerConfig;
+import io.quorlite.etcd.internal.host.RunningServer;
 import io.quorlite.faults.Waiting;
 import io.quorlite.faults.cluster.Commands;
 import io.quorlite.mvcc.Bytes;
@@ -44,7 +44,7 @@ class SqlPromptTest {
     void supportsCompletionHistoryAndCtrlC() throws Exception {
         assumeTrue(Commands.has("script"), "no script, of util-linux, to make a terminal with");
         Path backup = folder.resolve("monday.db");
-        try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(folder.resolve("data")))) {
+        try (MemberStore store = MemberStore.open(DatastoreConfig.inDirectory(folder.resolve("data")))) {
             store.put(Op.Put.of(Bytes.utf8("/registry/pods/demo/web-0"), Bytes.utf8("v")))
                     .join();
             store.backup(backup);
@@ -77,8 +77,8 @@ class SqlPromptTest {
     void queriesAndCancelsOnClusterDatabase() throws Exception {
         assumeTrue(Commands.has("script"), "no script, of util-linux, to make a terminal with");
         Path socket = Files.createDirectory(folder.resolve("run")).resolve("etcd.sock");
-        try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(folder.resolve("data")));
-                EtcdServer server = EtcdServer.start(
+        try (MemberStore store = MemberStore.open(DatastoreConfig.inDirectory(folder.resolve("data")));
+                RunningServer server = RunningServer.start(
                         store,
                         EtcdServerConfig.builder()
                                 .listen(UnixDomainSocketAddress.of(socket))

@@ -2,7 +2,7 @@ package io.quorlite.systemtests.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.datastore.QuorumLoss;
+import io.quorlite.datastore.internal.QuorumLoss;
 import io.quorlite.jdbc.session.internal.Pem;
 import io.quorlite.node.internal.cluster.pki.Credentials;
 import io.quorlite.node.internal.cluster.pki.LeafIdentity;

@@ -3,6 +3,10 @@ package io.quorlite.systemtests.docs;
 import static io.quorlite.testing.Repository.ROOT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaModifier;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.quorlite.testing.Repository;
 import io.quorlite.testing.api.ApiBaseline;
 import java.io.IOException;
@@ -55,7 +59,7 @@ class ArchitectureTest {
             files.addAll(sources(ROOT.resolve(library + "/src/main/java")));
         }
         ClassGraph graph = ClassGraph.of(files);
-        assertThat(graph.uses("io.quorlite.backup.BackupFile"))
+        assertThat(graph.uses("io.quorlite.datastore.internal.BackupFile"))
                 .contains("io.quorlite.backup.Backup", "io.quorlite.internal.backup.BackupFiles");
 
         List<String> cycles = new ArrayList<>();
@@ -67,6 +71,47 @@ class ArchitectureTest {
             }
         }
         assertThat(cycles).isEmpty();
+    }
+
+    /** An application compiles against the API alone. Method bodies may still call the implementation. */
+    @Test
+    void apiNamesNoInternalType() {
+        JavaClasses classes = new ClassFileImporter()
+                .importPaths(ApiBaseline.LIBRARIES.stream()
+                        .map(library -> ROOT.resolve(library + "/target/classes"))
+                        .toList());
+        List<String> leaks = new ArrayList<>();
+        for (JavaClass type : classes) {
+            if (isApi(type)) {
+                type.getAllClassesSelfIsAssignableTo().stream()
+                        .filter(ArchitectureTest::isInternal)
+                        .forEach(parent -> leaks.add(type.getName() + " is a " + parent.getName()));
+                type.getMembers().stream()
+                        .filter(member -> isVisible(member.getModifiers()))
+                        .filter(member -> !member.getModifiers().contains(JavaModifier.SYNTHETIC))
+                        .filter(member ->
+                                member.getAllInvolvedRawTypes().stream().anyMatch(ArchitectureTest::isInternal))
+                        .forEach(member -> leaks.add(member.getFullName()));
+            }
+        }
+        assertThat(classes.stream().filter(ArchitectureTest::isApi).map(JavaClass::getSimpleName))
+                .contains("Datastore", "QuorliteNode");
+        assertThat(leaks).isEmpty();
+    }
+
+    private static boolean isApi(JavaClass type) {
+        return !isInternal(type)
+                && !type.getPackageName().startsWith("io.quorlite.etcd.proto")
+                && isVisible(type.getModifiers())
+                && type.getEnclosingClass().map(ArchitectureTest::isApi).orElse(true);
+    }
+
+    private static boolean isInternal(JavaClass type) {
+        return type.getName().startsWith("io.quorlite.") && type.getName().contains(".internal.");
+    }
+
+    private static boolean isVisible(Set<JavaModifier> modifiers) {
+        return modifiers.contains(JavaModifier.PUBLIC) || modifiers.contains(JavaModifier.PROTECTED);
     }
 
     @Test

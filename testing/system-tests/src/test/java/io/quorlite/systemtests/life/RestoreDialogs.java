@@ -3,7 +3,7 @@ package io.quorlite.systemtests.life;
 import static io.quorlite.systemtests.life.SiteOperator.find;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.datastore.Datastore;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.systemtests.life.SiteHost.Reply;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -33,7 +33,7 @@ record RestoreDialogs(Site site, WriteLedger ledger, StoredWrites stored, Random
 
     /** Runs a restore, whose preview names the loss of the running cluster's writes other than {@code wanted}. */
     void restoreRunning(SiteHost host, String command, Set<String> wanted) throws Exception {
-        Datastore store = Objects.requireNonNull(host.node()).store();
+        MemberStore store = Objects.requireNonNull(host.node()).store();
         Set<String> replaced = WriteLedger.servedBy(store);
         long revision = store.revision();
         if (restore(host, command, wanted).exitCode() == 0) {

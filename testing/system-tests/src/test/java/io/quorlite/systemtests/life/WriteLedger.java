@@ -1,7 +1,7 @@
 package io.quorlite.systemtests.life;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.ReadLevel;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
 import io.quorlite.mvcc.Op;
@@ -47,7 +47,7 @@ final class WriteLedger {
     }
 
     /** Writes an SQL row and then a key, so that the store's revision stands for both. Returns its value. */
-    String write(Datastore store) throws Exception {
+    String write(MemberStore store) throws Exception {
         String number = String.format(Locale.ROOT, "%04d", count++);
         if (!store.databases().names().contains("app")) {
             store.databases().create("app").get();
@@ -68,7 +68,7 @@ final class WriteLedger {
         return value.replace("value", "key");
     }
 
-    static Set<String> servedBy(Datastore store) throws ExecutionException, InterruptedException, SQLException {
+    static Set<String> servedBy(MemberStore store) throws ExecutionException, InterruptedException, SQLException {
         Set<String> served = new TreeSet<>();
         store.range(Op.Range.of(KeyRange.all(), 0, 0), ReadLevel.LINEARIZABLE)
                 .get()

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorlite.agent.data.keys.NodeKeys;
 import io.quorlite.agent.sql.kvsql.KeyTables;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
 import io.quorlite.mvcc.Op;
@@ -42,13 +42,13 @@ class KeyRowsTest {
     @TempDir
     Path folder;
 
-    private Datastore store;
+    private MemberStore store;
     private AdminServer server;
     private KeyTables tables;
 
     @BeforeEach
     void open() throws Exception {
-        store = Datastore.open(DatastoreConfig.inDirectory(folder.resolve("data")));
+        store = MemberStore.open(DatastoreConfig.inDirectory(folder.resolve("data")));
         Routes routes = new Routes();
         KeyRows.add(routes, store);
         server = new AdminServer(routes);

@@ -2,10 +2,10 @@ package io.quorlite.node.internal.admin.api;
 
 import io.quorlite.datastore.DatabaseStatus;
 import io.quorlite.datastore.IndexMemory;
+import io.quorlite.datastore.internal.replication.Impairment;
 import io.quorlite.node.internal.host.config.Configuration;
 import io.quorlite.node.internal.observe.activity.Fsyncs;
 import io.quorlite.node.internal.support.http.Inlined;
-import io.quorlite.replication.Impairment;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;

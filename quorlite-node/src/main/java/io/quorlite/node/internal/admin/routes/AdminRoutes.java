@@ -1,7 +1,7 @@
 package io.quorlite.node.internal.admin.routes;
 
-import io.quorlite.etcd.EtcdServer;
-import io.quorlite.etcd.ProbeReply;
+import io.quorlite.etcd.internal.host.ProbeReply;
+import io.quorlite.etcd.internal.host.RunningServer;
 import io.quorlite.node.internal.admin.api.MemberStatus;
 import io.quorlite.node.internal.admin.api.SettingList;
 import io.quorlite.node.internal.admin.server.AdminReply;
@@ -31,14 +31,14 @@ public final class AdminRoutes {
     private final LocalNode node;
     private final StatusSource status;
     private final RunningConfiguration configuration;
-    private final EtcdServer etcd;
+    private final RunningServer etcd;
     private final @Nullable Secured secured;
 
     private AdminRoutes(
             LocalNode node,
             StatusSource status,
             RunningConfiguration configuration,
-            EtcdServer etcd,
+            RunningServer etcd,
             @Nullable Secured secured) {
         this.secured = secured;
         this.node = node;
@@ -62,7 +62,7 @@ public final class AdminRoutes {
             LocalNode node,
             StatusSource status,
             RunningConfiguration configuration,
-            EtcdServer etcd,
+            RunningServer etcd,
             @Nullable Secured secured,
             DefragRoute defragmentation) {
         return new AdminRoutes(node, status, configuration, etcd, secured).routes(defragmentation);

@@ -1,8 +1,8 @@
 package io.quorlite.node.internal.admin.routes;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.datastore.ReadLevel;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.support.Futures;
 import io.quorlite.node.internal.admin.server.AdminReply;
 import io.quorlite.node.internal.admin.server.AdminRequest;
@@ -43,7 +43,7 @@ public final class BackupRoute {
 
     private static final String WITHOUT = "without";
 
-    private final Datastore store;
+    private final MemberStore store;
     private final BooleanSupplier encrypts;
     private final Runnable onCreated;
 
@@ -53,7 +53,7 @@ public final class BackupRoute {
      * @param encrypts whether the node has a passphrase for its backups
      * @param onCreated called after each backup is created
      */
-    public BackupRoute(Datastore store, BooleanSupplier encrypts, Runnable onCreated) {
+    public BackupRoute(MemberStore store, BooleanSupplier encrypts, Runnable onCreated) {
         this.encrypts = encrypts;
         this.store = store;
         this.onCreated = onCreated;

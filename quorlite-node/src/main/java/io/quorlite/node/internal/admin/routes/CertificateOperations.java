@@ -1,5 +1,6 @@
 package io.quorlite.node.internal.admin.routes;
 
+import io.quorlite.datastore.internal.QuorumGuard;
 import io.quorlite.node.internal.admin.api.NodeRecord;
 import io.quorlite.node.internal.admin.client.AdminClient;
 import io.quorlite.node.internal.admin.server.AdminRequest;
@@ -15,7 +16,6 @@ import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ExitCode;
 import io.quorlite.node.internal.support.records.DatastoreWaits;
 import io.quorlite.replication.Member;
-import io.quorlite.roles.QuorumGuard;
 import io.quorlite.system.SystemTxn;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package io.quorlite.node.internal.admin.routes;
 
-import io.quorlite.datastore.Databases;
 import io.quorlite.datastore.Databases.Export;
 import io.quorlite.datastore.DatastoreException;
+import io.quorlite.datastore.internal.MemberDatabases;
 import io.quorlite.node.internal.admin.server.AdminReply;
 import io.quorlite.node.internal.admin.server.AdminRequest;
 import io.quorlite.node.internal.admin.server.Routes;
@@ -19,19 +19,19 @@ public final class DatabaseRoutes {
     private static final String STALE = "stale";
     private static final String ONE = PATH + "/{name}";
 
-    private final Databases databases;
+    private final MemberDatabases databases;
     private final BackupRoute backups;
 
     /** The response that lists the names of the SQL databases, sorted. */
     public record Names(List<String> databases) {}
 
-    private DatabaseRoutes(Databases databases, BackupRoute backups) {
+    private DatabaseRoutes(MemberDatabases databases, BackupRoute backups) {
         this.backups = backups;
         this.databases = databases;
     }
 
     /** Adds the routes. {@code backups} decides whether a plain file may leave the node. */
-    public static void add(Routes routes, Databases databases, BackupRoute backups) {
+    public static void add(Routes routes, MemberDatabases databases, BackupRoute backups) {
         DatabaseRoutes of = new DatabaseRoutes(databases, backups);
         routes.add("GET", PATH, request -> new Names(databases.names()))
                 .add("DELETE", ONE, of::drop)
@@ -93,7 +93,7 @@ public final class DatabaseRoutes {
         }
     }
 
-    static AgentException missing(Databases databases, String name) {
+    static AgentException missing(MemberDatabases databases, String name) {
         List<String> names = databases.names();
         return new AgentException(
                 ExitCode.USAGE,

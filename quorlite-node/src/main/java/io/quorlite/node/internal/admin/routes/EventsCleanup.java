@@ -1,9 +1,9 @@
 package io.quorlite.node.internal.admin.routes;
 
 import com.google.gson.JsonObject;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.LeaseStatus;
 import io.quorlite.datastore.ReadLevel;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.mvcc.Compare;
 import io.quorlite.mvcc.KeyRange;
 import io.quorlite.mvcc.Op;
@@ -53,14 +53,14 @@ public final class EventsCleanup {
     private static final Set<String> FIELDS =
             Set.of("dryRun", "minTTLToKeepSeconds", "namespace", "prefix", "upToRevision", "after");
 
-    private final Datastore store;
+    private final MemberStore store;
     private final int stepEventsMax;
 
-    EventsCleanup(Datastore store) {
+    EventsCleanup(MemberStore store) {
         this(store, STEP_EVENTS_MAX);
     }
 
-    EventsCleanup(Datastore store, int stepEventsMax) {
+    EventsCleanup(MemberStore store, int stepEventsMax) {
         this.store = store;
         this.stepEventsMax = stepEventsMax;
     }

@@ -1,6 +1,7 @@
 package io.quorlite.node.internal.admin.routes;
 
 import io.quorlite.datastore.MemberOutcome;
+import io.quorlite.datastore.internal.Role;
 import io.quorlite.node.internal.admin.api.CreateTokenRequest;
 import io.quorlite.node.internal.admin.api.NodeRecord;
 import io.quorlite.node.internal.admin.api.NodeStatus;
@@ -22,7 +23,6 @@ import io.quorlite.node.internal.support.error.ExitCode;
 import io.quorlite.node.internal.support.records.DatastoreWaits;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.PeerAddress;
-import io.quorlite.roles.Role;
 import io.quorlite.server.internal.access.CallerRole;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,6 +1,6 @@
 package io.quorlite.node.internal.admin.routes;
 
-import io.quorlite.datastore.Datastore;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.mvcc.KeyValue;
 import io.quorlite.node.internal.admin.server.AdminReply;
 import io.quorlite.node.internal.admin.server.AdminRequest;
@@ -26,9 +26,9 @@ final class KeyEvents {
 
     private static final int EVENTS_MAX = 1_000;
 
-    private final Datastore store;
+    private final MemberStore store;
 
-    KeyEvents(Datastore store) {
+    KeyEvents(MemberStore store) {
         this.store = store;
     }
 

@@ -2,11 +2,11 @@ package io.quorlite.node.internal.admin.routes;
 
 import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonToken;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.datastore.LeaseStatus;
 import io.quorlite.datastore.ReadLevel;
-import io.quorlite.datastore.StoreClient;
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.datastore.internal.StoreClient;
 import io.quorlite.internal.health.PrefixQuotas;
 import io.quorlite.internal.support.Futures;
 import io.quorlite.mvcc.Bytes;
@@ -54,7 +54,7 @@ public final class KeyRestoreRoutes {
      */
     private static final int REQUEST_BYTES_MAX = 16 << 20;
 
-    private final Datastore store;
+    private final MemberStore store;
 
     /**
      * The store client that writes the restored keys. It bypasses the prefix quotas, which would otherwise reorder the
@@ -89,12 +89,12 @@ public final class KeyRestoreRoutes {
     /** A decoded {@link KeyWrite}. {@code put} is null for a deletion. */
     private record Write(Bytes key, long modRevision, Op.@Nullable Put put) {}
 
-    private KeyRestoreRoutes(Datastore store) {
+    private KeyRestoreRoutes(MemberStore store) {
         this.store = store;
         this.writer = store.client(PrefixQuotas.EXEMPT);
     }
 
-    static void add(Routes routes, Datastore store, Path staging) {
+    static void add(Routes routes, MemberStore store, Path staging) {
         KeyRestoreRoutes keys = new KeyRestoreRoutes(store);
         routes.addUpload("POST", KEYS, staging, (request, file) -> keys.write(file))
                 .add("GET", LEASES, keys::leases);

@@ -1,7 +1,7 @@
 package io.quorlite.node.internal.admin.routes;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.ReadLevel;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
 import io.quorlite.mvcc.KeyValue;
@@ -41,7 +41,7 @@ public final class KeyRoutes {
      */
     private static final int FORMS_KEYS_MAX = 5_000;
 
-    private final Datastore store;
+    private final MemberStore store;
 
     /**
      * The metadata of a key.
@@ -98,11 +98,11 @@ public final class KeyRoutes {
      */
     public record Forms(Map<String, Integer> forms, String next) {}
 
-    private KeyRoutes(Datastore store) {
+    private KeyRoutes(MemberStore store) {
         this.store = store;
     }
 
-    static void add(Routes routes, Datastore store) {
+    static void add(Routes routes, MemberStore store) {
         KeyRoutes keys = new KeyRoutes(store);
         routes.add("GET", LIST, keys::list)
                 .add("GET", VALUE, keys::value)

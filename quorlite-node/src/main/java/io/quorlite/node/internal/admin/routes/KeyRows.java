@@ -1,7 +1,7 @@
 package io.quorlite.node.internal.admin.routes;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.ReadLevel;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.storage.sqlite.Throttle;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.Op;
@@ -38,14 +38,14 @@ public final class KeyRows {
 
     private static final long PERMIT_WAIT_SECONDS_MAX = 5;
 
-    private final Datastore store;
+    private final MemberStore store;
     private final Semaphore permit = new Semaphore(1, /* fair= */ true);
 
-    private KeyRows(Datastore store) {
+    private KeyRows(MemberStore store) {
         this.store = store;
     }
 
-    static void add(Routes routes, Datastore store) {
+    static void add(Routes routes, MemberStore store) {
         KeyRows keys = new KeyRows(store);
         routes.add("GET", ROWS, request -> keys.throttled(request, keys::rows))
                 .add("GET", CHANGES, request -> keys.throttled(request, keys::changes));

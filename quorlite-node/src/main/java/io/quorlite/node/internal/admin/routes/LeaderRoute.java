@@ -1,6 +1,6 @@
 package io.quorlite.node.internal.admin.routes;
 
-import io.quorlite.datastore.MemberOrders;
+import io.quorlite.datastore.internal.MembershipRequests;
 import io.quorlite.node.internal.admin.api.NodeRecord;
 import io.quorlite.node.internal.admin.client.AdminClient;
 import io.quorlite.node.internal.admin.server.AdminReply;
@@ -41,8 +41,8 @@ final class LeaderRoute {
     }
 
     /**
-     * Wraps a handler that reaches the leader through {@link MemberOrders}, so that it runs on this node after this
-     * node has caught up.
+     * Wraps a handler that reaches the leader through {@link MembershipRequests}, so that it runs on this node after
+     * this node has caught up.
      */
     Routes.Handler onAnyMember(Routes.Handler handler) {
 

@@ -1,9 +1,11 @@
 package io.quorlite.node.internal.admin.routes;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreException;
-import io.quorlite.datastore.MemberOrders;
 import io.quorlite.datastore.MemberOutcome;
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.datastore.internal.MembershipRequests;
+import io.quorlite.datastore.internal.QuorumGuard;
+import io.quorlite.datastore.internal.Role;
 import io.quorlite.internal.membership.roles.MemberAttributes;
 import io.quorlite.internal.support.Suggestion;
 import io.quorlite.node.internal.admin.api.NodeRecord;
@@ -19,8 +21,6 @@ import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ExitCode;
 import io.quorlite.node.internal.support.records.DatastoreWaits;
 import io.quorlite.replication.Member;
-import io.quorlite.roles.QuorumGuard;
-import io.quorlite.roles.Role;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -32,7 +32,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The admin operations on members, which reach the leader through {@link MemberOrders}. An operation that would
+ * The admin operations on members, which reach the leader through {@link MembershipRequests}. An operation that would
  * endanger the quorum is refused, and the error names a safe alternative. The methods block.
  */
 public final class MemberOperations {
@@ -43,11 +43,11 @@ public final class MemberOperations {
     private static final Duration LOST_RESPONSE_WAIT = Duration.ofSeconds(5);
 
     private final LocalNode node;
-    private final Datastore store;
+    private final MemberStore store;
     private final AttributeRecords attributes;
     private final PendingJoins joiningNodes;
     private final VoterGuard guard;
-    private final MemberOrders orders;
+    private final MembershipRequests orders;
 
     MemberOperations(LocalNode node, VoterGuard guard) {
         this.guard = guard;

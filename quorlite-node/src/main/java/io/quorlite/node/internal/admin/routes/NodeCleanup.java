@@ -1,7 +1,7 @@
 package io.quorlite.node.internal.admin.routes;
 
 import io.quorlite.datastore.SystemRecords;
-import io.quorlite.members.MemberBelongings;
+import io.quorlite.datastore.internal.MemberBelongings;
 import io.quorlite.node.internal.admin.api.NodeRecord;
 import io.quorlite.node.internal.cluster.pki.Revocations;
 import io.quorlite.system.SystemTxn.Change;

@@ -1,6 +1,6 @@
 package io.quorlite.node.internal.admin.routes;
 
-import io.quorlite.datastore.Datastore;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.kvstore.index.SpaceUsage;
 import io.quorlite.internal.system.PrefixQuota;
 import io.quorlite.mvcc.Bytes;
@@ -40,13 +40,13 @@ public final class QuotaRoutes {
 
     public record QuotaList(List<QuotaView> quotas, List<String> warnings) {}
 
-    private final Datastore store;
+    private final MemberStore store;
 
-    private QuotaRoutes(Datastore store) {
+    private QuotaRoutes(MemberStore store) {
         this.store = store;
     }
 
-    static void add(Routes routes, Datastore store) {
+    static void add(Routes routes, MemberStore store) {
         QuotaRoutes of = new QuotaRoutes(store);
         routes.add("GET", PATH, request -> of.list()).add("POST", PATH, of::set).add("DELETE", PATH, of::remove);
     }

@@ -1,11 +1,11 @@
 package io.quorlite.node.internal.admin.routes;
 
-import io.quorlite.backup.BackupFacts;
 import io.quorlite.backup.DamagedBackupException;
 import io.quorlite.backup.RestoreOptions;
-import io.quorlite.backup.RestoreProgress;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreException;
+import io.quorlite.datastore.internal.BackupFacts;
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.datastore.internal.RestoreProgress;
 import io.quorlite.internal.backup.BackupFiles;
 import io.quorlite.internal.backup.EtcdSnapshot;
 import io.quorlite.internal.backup.StoredAccess;
@@ -30,12 +30,12 @@ public final class RestoreRoute {
     public static final String PLAN = PATH + "/plan";
     public static final String UNDO = PATH + "/undo/";
 
-    private final Datastore store;
+    private final MemberStore store;
 
     private final RestoredPolicy policy;
     private final LongConsumer restored;
 
-    private RestoreRoute(Datastore store, ClusterSettings settings, LongConsumer restored) {
+    private RestoreRoute(MemberStore store, ClusterSettings settings, LongConsumer restored) {
         this.policy = new RestoredPolicy(store, settings);
         this.store = store;
         this.restored = restored;
@@ -48,7 +48,7 @@ public final class RestoreRoute {
      * @param restored called with the revision that the restored cluster continues from
      */
     public static void add(
-            Routes routes, Datastore store, ClusterSettings settings, Path staging, LongConsumer restored) {
+            Routes routes, MemberStore store, ClusterSettings settings, Path staging, LongConsumer restored) {
         RestoreRoute route = new RestoreRoute(store, settings, restored);
         routes.addUpload("POST", PATH, staging, route::restore)
                 .add("POST", PLAN, route::plan)

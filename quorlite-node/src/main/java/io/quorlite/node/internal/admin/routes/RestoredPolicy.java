@@ -1,6 +1,6 @@
 package io.quorlite.node.internal.admin.routes;
 
-import io.quorlite.datastore.Datastore;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.auth.AccessState;
 import io.quorlite.internal.system.RecordKind;
 import io.quorlite.internal.system.RecordKind.Carry;
@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Gives a running cluster the policy and settings that come with another cluster's data. Blocks. Thread-safe. */
-public record RestoredPolicy(Datastore store, ClusterSettings settings) {
+public record RestoredPolicy(MemberStore store, ClusterSettings settings) {
     static final String PATH = RestoreRoute.PATH + "/policy";
 
     /**

@@ -1,7 +1,7 @@
 package io.quorlite.node.internal.admin.routes;
 
-import io.quorlite.auth.Caller;
-import io.quorlite.datastore.Datastore;
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.datastore.internal.auth.Caller;
 import io.quorlite.node.internal.admin.server.AdminRequest;
 import io.quorlite.node.internal.support.records.DatastoreWaits;
 
@@ -9,7 +9,7 @@ import io.quorlite.node.internal.support.records.DatastoreWaits;
  * Raises the cluster's revision and compacts its history, so that clients that switch over from another store relist.
  * Blocks.
  */
-public record RevisionRoute(Datastore store) {
+public record RevisionRoute(MemberStore store) {
     public static final String PATH = "/v1/revision";
 
     /**

@@ -1,6 +1,6 @@
 package io.quorlite.node.internal.admin.routes;
 
-import io.quorlite.datastore.Datastore;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.etcd.internal.auth.SqlToken;
 import io.quorlite.etcd.internal.auth.SqlTokenRecords;
 import io.quorlite.node.internal.admin.server.AdminRequest;
@@ -54,13 +54,13 @@ public final class SqlTokenRoutes {
 
     public record SqlTokenList(List<SqlTokenView> tokens) {}
 
-    private final Datastore store;
+    private final MemberStore store;
 
-    private SqlTokenRoutes(Datastore store) {
+    private SqlTokenRoutes(MemberStore store) {
         this.store = store;
     }
 
-    static void add(Routes routes, Datastore store) {
+    static void add(Routes routes, MemberStore store) {
         SqlTokenRoutes of = new SqlTokenRoutes(store);
         routes.add("POST", PATH, of::create)
                 .add(

@@ -1,17 +1,17 @@
 package io.quorlite.node.internal.admin.routes;
 
-import io.quorlite.datastore.Datastore;
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.datastore.internal.QuorumGuard;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ExitCode;
 import io.quorlite.node.internal.support.records.DatastoreWaits;
 import io.quorlite.replication.Member;
-import io.quorlite.roles.QuorumGuard;
 import java.util.Optional;
 
 /**
  * Checks with the leader that the quorum survives a command that removes, demotes, stops or revokes a voter. Blocks.
  */
-record VoterGuard(Datastore store) {
+record VoterGuard(MemberStore store) {
     /**
      * Throws unless a quorum remains after the action on {@code target}.
      *

@@ -1,8 +1,8 @@
 package io.quorlite.node.internal.admin.status;
 
-import io.quorlite.node.internal.admin.api.MemberState;
 import io.quorlite.node.internal.admin.api.ClusterStatus;
 import io.quorlite.node.internal.admin.api.ClusterStatus.Warning;
+import io.quorlite.node.internal.admin.api.MemberState;
 import io.quorlite.node.internal.data.backup.BackupStatus;
 import io.quorlite.node.internal.data.backup.continuous.ContinuousStatus;
 import io.quorlite.node.internal.host.config.DurationText;

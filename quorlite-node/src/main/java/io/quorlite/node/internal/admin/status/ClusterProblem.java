@@ -1,8 +1,8 @@
 package io.quorlite.node.internal.admin.status;
 
-import io.quorlite.node.internal.admin.api.MemberState;
 import io.quorlite.internal.health.ActiveAlarm;
 import io.quorlite.node.internal.admin.api.ClusterStatus.Quorum;
+import io.quorlite.node.internal.admin.api.MemberState;
 import io.quorlite.node.internal.admin.api.MemberStatus;
 import io.quorlite.node.internal.admin.api.NodeStatus;
 import java.util.List;

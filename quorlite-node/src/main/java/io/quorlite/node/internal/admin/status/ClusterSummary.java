@@ -1,6 +1,5 @@
 package io.quorlite.node.internal.admin.status;
 
-import io.quorlite.node.internal.admin.api.MemberState;
 import io.quorlite.internal.health.ActiveAlarm;
 import io.quorlite.internal.membership.roles.Candidacy.Rank;
 import io.quorlite.internal.membership.roles.MemberAttributes;
@@ -9,6 +8,7 @@ import io.quorlite.node.internal.admin.api.ClusterStatus;
 import io.quorlite.node.internal.admin.api.ClusterStatus.Quorum;
 import io.quorlite.node.internal.admin.api.ClusterStatus.Warning;
 import io.quorlite.node.internal.admin.api.DatabaseSummary;
+import io.quorlite.node.internal.admin.api.MemberState;
 import io.quorlite.node.internal.admin.api.MemberStatus;
 import io.quorlite.node.internal.admin.api.NodeRecord;
 import io.quorlite.node.internal.admin.api.NodeStatus;

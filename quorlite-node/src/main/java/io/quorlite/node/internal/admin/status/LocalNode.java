@@ -1,8 +1,8 @@
 package io.quorlite.node.internal.admin.status;
 
-import io.quorlite.datastore.ClusterMembers;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.SystemRecords;
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.datastore.internal.MembershipControl;
 import io.quorlite.node.internal.admin.api.NodeRecord;
 import io.quorlite.node.internal.admin.api.NodeStatus;
 import io.quorlite.node.internal.admin.client.AdminClient;
@@ -24,9 +24,9 @@ public record LocalNode(
         String name,
         String version,
         NodeStatus.Addresses addresses,
-        Datastore store,
+        MemberStore store,
         SystemRecords records,
-        ClusterMembers members,
+        MembershipControl members,
         @Nullable SSLContext tls,
         Supplier<@Nullable Instant> certificateEnd,
         Runnable stop) {

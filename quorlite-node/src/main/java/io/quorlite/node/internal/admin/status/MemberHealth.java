@@ -1,8 +1,8 @@
 package io.quorlite.node.internal.admin.status;
 
-import io.quorlite.node.internal.admin.api.MemberState;
 import io.quorlite.datastore.DatabaseStatus;
 import io.quorlite.internal.health.ActiveAlarm;
+import io.quorlite.node.internal.admin.api.MemberState;
 import io.quorlite.node.internal.admin.api.NodeStatus;
 import io.quorlite.node.internal.admin.status.ClusterSummary.KnownMember;
 import io.quorlite.node.internal.admin.status.ClusterSummary.MemberResponse;

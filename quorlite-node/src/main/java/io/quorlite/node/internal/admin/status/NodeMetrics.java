@@ -1,11 +1,13 @@
 package io.quorlite.node.internal.admin.status;
 
 import io.quorlite.datastore.DatabaseStatus;
-import io.quorlite.datastore.Databases;
-import io.quorlite.datastore.DatastoreCounts;
 import io.quorlite.datastore.IndexMemory;
-import io.quorlite.disk.DiskStatus;
-import io.quorlite.etcd.EtcdServer;
+import io.quorlite.datastore.internal.DatastoreCounts;
+import io.quorlite.datastore.internal.DiskStatus;
+import io.quorlite.datastore.internal.MemberDatabases;
+import io.quorlite.datastore.internal.replication.Impairment;
+import io.quorlite.datastore.internal.replication.ReplicationCounts;
+import io.quorlite.etcd.internal.host.RunningServer;
 import io.quorlite.internal.kvstore.index.SpaceUsage;
 import io.quorlite.internal.system.PrefixQuota;
 import io.quorlite.node.internal.admin.api.NodeRecord;
@@ -15,10 +17,8 @@ import io.quorlite.node.internal.data.backup.continuous.ContinuousStatus;
 import io.quorlite.node.internal.host.config.MemoryProfile;
 import io.quorlite.node.internal.observe.tracing.Traces;
 import io.quorlite.node.internal.support.http.KeyText;
-import io.quorlite.replication.Impairment;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.MemberProgress;
-import io.quorlite.replication.ReplicationCounts;
 import io.quorlite.replication.ReplicationStatus;
 import io.quorlite.server.ClientLimits;
 import io.quorlite.server.internal.flow.ReachedLimits;
@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 public final class NodeMetrics {
     private NodeMetrics() {}
 
-    public static String text(LocalNode node, EtcdServer clients) {
+    public static String text(LocalNode node, RunningServer clients) {
         MetricsText text = new MetricsText();
         text.gauge("quorlite_build_info", "Always 1; the version label is the running Quorlite version.")
                 .add(1, "version", node.version());
@@ -173,7 +173,7 @@ public final class NodeMetrics {
     }
 
     /** Adds the SQL quota metrics, if a quota is set. */
-    private static void sqlQuota(MetricsText text, Databases databases) {
+    private static void sqlQuota(MetricsText text, MemberDatabases databases) {
         if (databases.quotaBytes() > 0) {
             text.gauge(
                             "quorlite_sql_files_bytes",
@@ -292,7 +292,7 @@ public final class NodeMetrics {
         }
     }
 
-    private static void clients(MetricsText text, EtcdServer clients) {
+    private static void clients(MetricsText text, RunningServer clients) {
         text.gauge("quorlite_client_connections", "Number of open TCP connections to the etcd client port.")
                 .add(clients.connections());
         text.gauge(

@@ -1,10 +1,10 @@
 package io.quorlite.node.internal.admin.status;
 
+import io.quorlite.datastore.internal.replication.Impairment.Kind;
 import io.quorlite.node.internal.admin.api.MemberState;
 import io.quorlite.node.internal.admin.api.MemberStatus;
 import io.quorlite.node.internal.admin.api.NodeStatus;
 import io.quorlite.node.internal.admin.api.NodeStatus.Impaired;
-import io.quorlite.replication.Impairment.Kind;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

@@ -1,16 +1,16 @@
 package io.quorlite.node.internal.admin.status;
 
-import io.quorlite.datastore.ClusterMembers;
 import io.quorlite.datastore.DatabaseStatus;
-import io.quorlite.datastore.Databases;
 import io.quorlite.datastore.DatastoreStatus;
-import io.quorlite.disk.DiskStatus;
+import io.quorlite.datastore.internal.DiskStatus;
+import io.quorlite.datastore.internal.MemberAlarms;
+import io.quorlite.datastore.internal.MemberDatabases;
+import io.quorlite.datastore.internal.MembershipControl;
+import io.quorlite.datastore.internal.VersionView;
 import io.quorlite.internal.membership.roles.Candidacy.Rank;
 import io.quorlite.internal.membership.roles.MemberAttributes;
 import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.members.Alarm;
-import io.quorlite.members.Alarms;
-import io.quorlite.members.ClusterVersion;
 import io.quorlite.node.internal.admin.api.ClusterStatus;
 import io.quorlite.node.internal.admin.api.NodeRecord;
 import io.quorlite.node.internal.admin.api.NodeStatus;
@@ -106,7 +106,7 @@ public final class StatusSource implements AutoCloseable {
     }
 
     /** Makes peers' queries fail until a source is created. A member that publishes no status counts as healthy. */
-    public static void publishStarting(ClusterMembers members) {
+    public static void publishStarting(MembershipControl members) {
         members.publishStatus(
                 NodeStatus.KIND, () -> CompletableFuture.failedFuture(new IOException("the node is starting")));
     }
@@ -216,7 +216,7 @@ public final class StatusSource implements AutoCloseable {
     }
 
     private @Nullable SqlQuotaUsage sqlQuotaUsage() {
-        Databases databases = node.store().databases();
+        MemberDatabases databases = node.store().databases();
         return databases.quotaBytes() == 0 ? null : new SqlQuotaUsage(databases.fileBytes(), databases.quotaBytes());
     }
 
@@ -281,7 +281,7 @@ public final class StatusSource implements AutoCloseable {
         }
         pending.forEach((id, response) -> responses.put(id, response.join()));
         Instant now = Instant.now();
-        ClusterVersion version = node.store().version();
+        VersionView version = node.store().version();
         ClusterStatus summary =
                 ClusterSummary.of(local, known, responses, caValidity(), backupStatus(responses.values(), now), now);
         return BackupWarnings.withContinuous(summary, ContinuousStatus.of(node.records(), now), now)
@@ -345,7 +345,7 @@ public final class StatusSource implements AutoCloseable {
      * correct.
      */
     private Set<Long> corruptMembers() {
-        Alarms alarms = node.store().alarms();
+        MemberAlarms alarms = node.store().alarms();
         return alarms.isRaised(Alarm.Type.CORRUPT)
                 ? Set.of()
                 : alarms.all().stream()

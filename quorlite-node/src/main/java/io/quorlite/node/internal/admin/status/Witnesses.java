@@ -1,6 +1,6 @@
 package io.quorlite.node.internal.admin.status;
 
-import io.quorlite.datastore.ClusterMembers;
+import io.quorlite.datastore.internal.MembershipControl;
 import io.quorlite.node.internal.admin.api.NodeRecord;
 import io.quorlite.replication.Member;
 import java.nio.charset.StandardCharsets;
@@ -11,7 +11,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** Asks the other members whether they reach a member that this node cannot reach. Thread-safe; does not block. */
-record Witnesses(ClusterMembers members, long selfId) {
+record Witnesses(MembershipControl members, long selfId) {
     private static final String TOPIC = "ReachableMembers";
     private static final long PING_MILLIS = 500;
 

@@ -1,13 +1,14 @@
 package io.quorlite.node.internal.cluster.join;
 
-import io.quorlite.datastore.ClusterMembers;
 import io.quorlite.datastore.SystemRecords;
+import io.quorlite.datastore.internal.MembershipControl;
+import io.quorlite.datastore.internal.Role;
+import io.quorlite.datastore.internal.VersionView;
 import io.quorlite.internal.membership.ExpectedMembers;
 import io.quorlite.internal.membership.roles.MemberAttributes;
 import io.quorlite.internal.support.Loggers;
 import io.quorlite.internal.support.Suggestion;
 import io.quorlite.jdbc.session.internal.Pem;
-import io.quorlite.members.ClusterVersion;
 import io.quorlite.members.ExpectedMember;
 import io.quorlite.members.Release;
 import io.quorlite.mvcc.Bytes;
@@ -23,7 +24,6 @@ import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ExitCode;
 import io.quorlite.node.internal.support.records.DatastoreWaits;
 import io.quorlite.node.internal.support.records.RecordJson;
-import io.quorlite.roles.Role;
 import io.quorlite.system.SystemRecord;
 import io.quorlite.system.SystemTxn;
 import io.quorlite.system.SystemTxn.Change;
@@ -71,12 +71,12 @@ public final class Admissions {
     private static final Logger LOG = Loggers.getLogger(Admissions.class);
 
     private final SystemRecords records;
-    private final ClusterMembers members;
+    private final MembershipControl members;
     private final ClusterState state;
     private final JoinTokens tokens;
     private final CaRecords caRecords;
     private final KeyEncryptionKeys keys;
-    private final ClusterVersion version;
+    private final VersionView version;
     private final Settings settings;
     private final InstantSource clock;
     private final Preconditions preconditions;
@@ -93,10 +93,10 @@ public final class Admissions {
 
     public Admissions(
             SystemRecords records,
-            ClusterMembers members,
+            MembershipControl members,
             ClusterState state,
             KeyEncryptionKeys keys,
-            ClusterVersion version,
+            VersionView version,
             Settings settings,
             InstantSource clock) {
         this.records = records;
@@ -192,7 +192,7 @@ public final class Admissions {
             // Make this join conflict with a concurrent upgrade finalization, which might enable features that the
             // older joining node does not understand.
             conditions.add(version.unchanged());
-            changes.add(ClusterVersion.interrupted());
+            changes.add(VersionView.interrupted());
         }
         if (!DatastoreWaits.awaitRepeatable(records.commit(new SystemTxn(conditions, changes)))) {
             return null;

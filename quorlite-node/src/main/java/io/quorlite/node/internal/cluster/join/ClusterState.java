@@ -1,8 +1,8 @@
 package io.quorlite.node.internal.cluster.join;
 
-import io.quorlite.counts.PeerCounts;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreStatus;
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.datastore.internal.PeerCounts;
 
 /** The Raft status and data size that the leader needs to process join requests. Thread-safe; does not block. */
 public interface ClusterState {
@@ -22,7 +22,7 @@ public interface ClusterState {
         return 0;
     }
 
-    static ClusterState of(Datastore store) {
+    static ClusterState of(MemberStore store) {
         return new ClusterState() {
             @Override
             public long memberId() {

@@ -1,7 +1,7 @@
 package io.quorlite.node.internal.cluster.join;
 
-import io.quorlite.datastore.ClusterMembers;
 import io.quorlite.datastore.SystemRecords;
+import io.quorlite.datastore.internal.MembershipControl;
 import io.quorlite.internal.membership.roles.MemberAttributes;
 import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.internal.support.Loggers;
@@ -58,7 +58,7 @@ public final class JoinReconciler implements AutoCloseable {
     }
 
     private final SystemRecords records;
-    private final ClusterMembers members;
+    private final MembershipControl members;
     private final ClusterState state;
     private final JoinTokens tokens;
     private final InstantSource clock;
@@ -66,7 +66,11 @@ public final class JoinReconciler implements AutoCloseable {
     private final Map<Long, AddAttempt> addAttempts = new HashMap<>();
 
     public JoinReconciler(
-            SystemRecords records, ClusterMembers members, ClusterState state, JoinTokens tokens, InstantSource clock) {
+            SystemRecords records,
+            MembershipControl members,
+            ClusterState state,
+            JoinTokens tokens,
+            InstantSource clock) {
         this.records = records;
         this.members = members;
         this.state = state;

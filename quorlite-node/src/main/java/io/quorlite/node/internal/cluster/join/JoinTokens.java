@@ -1,6 +1,7 @@
 package io.quorlite.node.internal.cluster.join;
 
 import io.quorlite.datastore.SystemRecords;
+import io.quorlite.datastore.internal.Role;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.node.internal.cluster.pki.CaRecords;
 import io.quorlite.node.internal.cluster.pki.LeafIdentity;
@@ -14,7 +15,6 @@ import io.quorlite.node.internal.support.error.ExitCode;
 import io.quorlite.node.internal.support.records.DatastoreWaits;
 import io.quorlite.node.internal.support.records.RecordJson;
 import io.quorlite.replication.PeerAddress;
-import io.quorlite.roles.Role;
 import io.quorlite.system.SystemRecord;
 import io.quorlite.system.SystemTxn;
 import io.quorlite.system.SystemTxn.Change;

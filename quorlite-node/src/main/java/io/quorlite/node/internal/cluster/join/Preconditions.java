@@ -1,16 +1,16 @@
 package io.quorlite.node.internal.cluster.join;
 
-import io.quorlite.datastore.ClusterMembers;
 import io.quorlite.datastore.SystemRecords;
+import io.quorlite.datastore.internal.MembershipControl;
+import io.quorlite.datastore.internal.Role;
+import io.quorlite.datastore.internal.VersionView;
 import io.quorlite.internal.support.Suggestion;
-import io.quorlite.members.ClusterVersion;
 import io.quorlite.members.Release;
 import io.quorlite.node.internal.host.config.DurationText;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ExitCode;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.MemberProgress;
-import io.quorlite.roles.Role;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -38,18 +38,18 @@ final class Preconditions {
             DateTimeFormatter.ofPattern("HH:mm", Locale.ROOT).withZone(ZoneId.systemDefault());
 
     private final SystemRecords records;
-    private final ClusterMembers members;
+    private final MembershipControl members;
     private final ClusterState state;
     private final String version;
-    private final ClusterVersion clusterVersion;
+    private final VersionView clusterVersion;
     private final InstantSource clock;
 
     Preconditions(
             SystemRecords records,
-            ClusterMembers members,
+            MembershipControl members,
             ClusterState state,
             String version,
-            ClusterVersion clusterVersion,
+            VersionView clusterVersion,
             InstantSource clock) {
         this.records = records;
         this.members = members;

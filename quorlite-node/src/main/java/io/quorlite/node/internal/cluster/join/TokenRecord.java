@@ -1,7 +1,7 @@
 package io.quorlite.node.internal.cluster.join;
 
+import io.quorlite.datastore.internal.Role;
 import io.quorlite.node.internal.cluster.token.TokenId;
-import io.quorlite.roles.Role;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.quorlite.node.internal.cluster.pki;
 
-import io.quorlite.datastore.ClusterMembers;
 import io.quorlite.datastore.SystemRecords;
+import io.quorlite.datastore.internal.MembershipControl;
 import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.internal.support.Loggers;
 import io.quorlite.node.internal.cluster.pki.CaRecords.CaRecord;
@@ -53,7 +53,7 @@ public final class CaRotation implements AutoCloseable {
     private static final long POLL_MILLIS = 1_000;
 
     private final SystemRecords records;
-    private final ClusterMembers members;
+    private final MembershipControl members;
     private final BooleanSupplier isLeader;
     private final KeyEncryptionKeys keys;
     private final InstantSource clock;
@@ -61,7 +61,7 @@ public final class CaRotation implements AutoCloseable {
 
     public CaRotation(
             SystemRecords records,
-            ClusterMembers members,
+            MembershipControl members,
             KeyEncryptionKeys keys,
             BooleanSupplier isLeader,
             InstantSource clock) {

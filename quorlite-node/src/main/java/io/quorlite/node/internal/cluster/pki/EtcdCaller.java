@@ -1,6 +1,6 @@
 package io.quorlite.node.internal.cluster.pki;
 
-import io.quorlite.auth.Caller;
+import io.quorlite.datastore.internal.auth.Caller;
 import io.quorlite.server.internal.access.CallerRole;
 import java.security.cert.X509Certificate;
 

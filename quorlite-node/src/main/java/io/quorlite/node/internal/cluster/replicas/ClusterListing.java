@@ -1,6 +1,6 @@
 package io.quorlite.node.internal.cluster.replicas;
 
-import io.quorlite.datastore.Datastore;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.support.Sha256;
 import io.quorlite.replication.Member;
 import java.util.HexFormat;
@@ -36,7 +36,7 @@ public record ClusterListing(
     public record Listed(long id, String address, boolean learner, boolean started) {}
 
     /** Lists the members that {@code store} knows. Without a quorum, the list may be stale. Blocks. */
-    public static ClusterListing of(Datastore store) {
+    public static ClusterListing of(MemberStore store) {
         boolean current = false;
         try {
             if (store.recentReplication().leaderId() != 0) {
@@ -57,7 +57,7 @@ public record ClusterListing(
     }
 
     /** Returns the members and the expected members, as far as {@code store} has applied the log. */
-    public static List<Listed> known(Datastore store) {
+    public static List<Listed> known(MemberStore store) {
         // Read the expected members first: a joining member moves from that list to the member list, so this order
         // cannot miss it.
         Map<Long, Listed> members = new LinkedHashMap<>();

@@ -1,7 +1,7 @@
 package io.quorlite.node.internal.cluster.replicas;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.MemberOutcome;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.internal.support.Loggers;
 import io.quorlite.node.internal.admin.api.NodeStatus;
@@ -40,7 +40,7 @@ public final class ReplicaKeeper implements AutoCloseable {
     private static final int QUORUM_POLLS_PER_CHECK = 200;
 
     private final Replicas replicas;
-    private final Datastore store;
+    private final MemberStore store;
     private final ReplicaPeers peers;
     private final Admit admit;
     private final ScaleDown scaleDown = new ScaleDown();
@@ -48,7 +48,7 @@ public final class ReplicaKeeper implements AutoCloseable {
     private final ReentrantLock changing = new ReentrantLock();
     private final Thread thread = DaemonThreads.create("replicas", this::run);
 
-    private ReplicaKeeper(Replicas replicas, Datastore store, ReplicaPeers peers, Admit admit) {
+    private ReplicaKeeper(Replicas replicas, MemberStore store, ReplicaPeers peers, Admit admit) {
         this.replicas = replicas;
         this.store = store;
         this.peers = peers;
@@ -60,7 +60,7 @@ public final class ReplicaKeeper implements AutoCloseable {
         JoinResponse replica(String name, PeerAddress address) throws InterruptedException;
     }
 
-    public static ReplicaKeeper start(Replicas replicas, Datastore store, ReplicaPeers peers, Admit admit) {
+    public static ReplicaKeeper start(Replicas replicas, MemberStore store, ReplicaPeers peers, Admit admit) {
         ReplicaKeeper keeper = new ReplicaKeeper(replicas, store, peers, admit);
         keeper.thread.start();
         return keeper;

@@ -1,6 +1,6 @@
 package io.quorlite.node.internal.cluster.settings;
 
-import io.quorlite.datastore.Datastore;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.membership.MemberRecords;
 import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.internal.support.Loggers;
@@ -39,7 +39,7 @@ public final class ClusterSettings implements AutoCloseable {
     private static final int COMMIT_ATTEMPTS_MAX = 10;
     private static final long RETRY_MILLIS = 250;
 
-    private final Datastore store;
+    private final MemberStore store;
     private final DataFolder folder;
     // One queued task is enough, because a task reads the newest state.
     private final ExecutorService worker = new ThreadPoolExecutor(
@@ -61,14 +61,14 @@ public final class ClusterSettings implements AutoCloseable {
         void run() throws InterruptedException;
     }
 
-    private ClusterSettings(Datastore store, DataFolder folder, Configuration own) {
+    private ClusterSettings(MemberStore store, DataFolder folder, Configuration own) {
         this.store = store;
         this.folder = folder;
         this.own = own;
         this.saved = KnownSettings.read(folder);
     }
 
-    public static ClusterSettings start(Datastore store, DataFolder folder, Configuration own) {
+    public static ClusterSettings start(MemberStore store, DataFolder folder, Configuration own) {
         ClusterSettings settings = new ClusterSettings(store, folder, own);
         store.membership().clearWithMember(settings::reportsOf);
         store.system().listen(settings::recordsChanged);

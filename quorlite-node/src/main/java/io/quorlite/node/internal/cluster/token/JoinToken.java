@@ -1,10 +1,10 @@
 package io.quorlite.node.internal.cluster.token;
 
+import io.quorlite.datastore.internal.Role;
 import io.quorlite.internal.support.Suggestion;
 import io.quorlite.node.internal.cluster.pki.IpLiteral;
 import io.quorlite.node.internal.cluster.pki.SpkiPin;
 import io.quorlite.replication.PeerAddress;
-import io.quorlite.roles.Role;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.List;

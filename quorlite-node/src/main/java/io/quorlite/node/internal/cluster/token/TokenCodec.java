@@ -1,10 +1,10 @@
 package io.quorlite.node.internal.cluster.token;
 
+import io.quorlite.datastore.internal.Role;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.node.internal.cluster.pki.IpLiteral;
 import io.quorlite.node.internal.cluster.pki.SpkiPin;
 import io.quorlite.replication.PeerAddress;
-import io.quorlite.roles.Role;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

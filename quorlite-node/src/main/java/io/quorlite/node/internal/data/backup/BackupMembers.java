@@ -1,6 +1,6 @@
 package io.quorlite.node.internal.data.backup;
 
-import io.quorlite.datastore.Datastore;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.replication.Member;
 import java.util.List;
 import java.util.Set;
@@ -13,7 +13,7 @@ public final class BackupMembers {
      * Returns the IDs of the members other than arbiters. If only arbiters remain, as after {@code recover
      * force-single} on one, returns those, so that the cluster still has backups.
      */
-    public static List<Long> of(Datastore store) {
+    public static List<Long> of(MemberStore store) {
         Set<Long> arbiters = store.membership().arbiters();
         List<Long> all = store.members().stream().map(Member::id).toList();
         return arbiters.containsAll(all)
@@ -22,7 +22,7 @@ public final class BackupMembers {
     }
 
     /** Returns whether this member is an arbiter that leaves backups and drills to other members. */
-    public static boolean isExempt(Datastore store) {
+    public static boolean isExempt(MemberStore store) {
         long self = store.recentReplication().memberId();
         return store.membership().arbiters().contains(self) && !of(store).contains(self);
     }

@@ -1,8 +1,8 @@
 package io.quorlite.node.internal.data.backup;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.datastore.SystemRecords;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.backup.Passphrase;
 import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.internal.support.DaemonThreads;
@@ -56,7 +56,7 @@ public final class BackupScheduler implements AutoCloseable {
     private static final long CLOSE_MILLIS = 5_000;
     private static final int PROBLEM_CHARS_MAX = 500;
 
-    private final Datastore store;
+    private final MemberStore store;
     private final SystemRecords records;
     private final String node;
     private final Path staging;
@@ -79,7 +79,7 @@ public final class BackupScheduler implements AutoCloseable {
     }
 
     private BackupScheduler(
-            Datastore store, String node, Path staging, Supplier<BackupSettings> source, CaExport clusterCa) {
+            MemberStore store, String node, Path staging, Supplier<BackupSettings> source, CaExport clusterCa) {
         this.clusterCa = clusterCa;
         this.store = store;
         this.records = store.system();
@@ -97,7 +97,7 @@ public final class BackupScheduler implements AutoCloseable {
      * @param source supplies the settings in effect
      */
     public static BackupScheduler start(
-            Datastore store, String node, Path staging, Supplier<BackupSettings> source, CaExport clusterCa) {
+            MemberStore store, String node, Path staging, Supplier<BackupSettings> source, CaExport clusterCa) {
         BackupScheduler scheduler = new BackupScheduler(store, node, staging, source, clusterCa);
         scheduler.thread.start();
         // a change to the replicated schedule or backup state may make the next backup due earlier

@@ -1,7 +1,7 @@
 package io.quorlite.node.internal.data.backup;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreException;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.backup.BackupLineage;
 import io.quorlite.internal.storage.sqlite.Throttle;
 import io.quorlite.internal.support.Loggers;
@@ -28,7 +28,7 @@ final class ScheduledWriter {
 
     private static final long BUSY_RETRY_SECONDS = 30;
 
-    private final Datastore store;
+    private final MemberStore store;
     private final Path staging;
     private final BackupCatalog catalog;
     private final ScheduledFiles files;
@@ -40,7 +40,7 @@ final class ScheduledWriter {
      */
     record Written(String name, long revision, long bytes) {}
 
-    ScheduledWriter(Datastore store, Path staging, BackupCatalog catalog) {
+    ScheduledWriter(MemberStore store, Path staging, BackupCatalog catalog) {
         this.store = store;
         this.staging = staging;
         this.catalog = catalog;

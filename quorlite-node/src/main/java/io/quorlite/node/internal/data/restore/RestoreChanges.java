@@ -1,6 +1,6 @@
 package io.quorlite.node.internal.data.restore;
 
-import io.quorlite.backup.StoreContents;
+import io.quorlite.datastore.internal.StoreContents;
 import io.quorlite.internal.auth.AccessState;
 import io.quorlite.internal.auth.AuthBackup;
 import io.quorlite.internal.auth.AuthRecords;

@@ -1,7 +1,7 @@
 package io.quorlite.node.internal.data.restore;
 
-import io.quorlite.backup.StoreContents;
-import io.quorlite.datastore.LogPosition;
+import io.quorlite.datastore.internal.LogPosition;
+import io.quorlite.datastore.internal.StoreContents;
 import io.quorlite.internal.salvage.Losses;
 import io.quorlite.internal.salvage.Salvage;
 import io.quorlite.internal.storage.directory.DirectoryLock;

@@ -1,6 +1,6 @@
 package io.quorlite.node.internal.data.restore;
 
-import io.quorlite.datastore.LogPosition;
+import io.quorlite.datastore.internal.LogPosition;
 import io.quorlite.internal.salvage.Losses;
 import io.quorlite.internal.salvage.Salvage;
 import io.quorlite.internal.storage.sqlite.StorageException;

@@ -1,13 +1,13 @@
 package io.quorlite.node.internal.data.restore;
 
 import io.quorlite.backup.Backup;
-import io.quorlite.backup.BackupFacts;
 import io.quorlite.backup.DamagedBackupException;
-import io.quorlite.backup.StoreContents;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
-import io.quorlite.datastore.LogPosition;
-import io.quorlite.datastore.QuorumLoss;
+import io.quorlite.datastore.internal.BackupFacts;
+import io.quorlite.datastore.internal.LogPosition;
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.datastore.internal.QuorumLoss;
+import io.quorlite.datastore.internal.StoreContents;
 import io.quorlite.internal.auth.AccessState;
 import io.quorlite.internal.backup.BackupFiles;
 import io.quorlite.internal.backup.StoredAccess;
@@ -360,7 +360,7 @@ public final class StoppedRestore implements RecoverySequence.Way {
      */
     private void build(DatastoreConfig member) throws IOException {
         try (backup) {
-            restored = Datastore.restore(backup.file(), member, oldRevision, choices.bump);
+            restored = MemberStore.restore(backup.file(), member, oldRevision, choices.bump);
             AccessState newest = later.newest();
             if (isStagingCopy()) {
                 StoredAccess.detach(member.directory());

@@ -1,7 +1,7 @@
 package io.quorlite.node.internal.data.restore;
 
-import io.quorlite.datastore.LogPosition;
-import io.quorlite.datastore.QuorumLoss;
+import io.quorlite.datastore.internal.LogPosition;
+import io.quorlite.datastore.internal.QuorumLoss;
 import io.quorlite.internal.system.RecordKind;
 import io.quorlite.node.internal.cluster.pki.LeafIdentity;
 import io.quorlite.node.internal.cluster.pki.PkiDirectory;

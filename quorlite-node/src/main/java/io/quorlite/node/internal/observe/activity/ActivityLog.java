@@ -1,11 +1,11 @@
 package io.quorlite.node.internal.observe.activity;
 
-import io.quorlite.datastore.Datastore;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.internal.support.Loggers;
 import io.quorlite.node.internal.data.backup.continuous.ContinuousStatus;
 import io.quorlite.node.internal.observe.activity.Event.Kind;
-import io.quorlite.server.CallCounts;
+import io.quorlite.server.internal.metrics.CallCounts;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -36,7 +36,7 @@ public final class ActivityLog implements AutoCloseable {
     private final String name;
     private final String dataDirectory;
     private final String started = Instant.now().toString();
-    private final Datastore store;
+    private final MemberStore store;
     private final CallCounts calls;
     private final Certificates certificates;
     private final ScheduledExecutorService steps =
@@ -58,7 +58,7 @@ public final class ActivityLog implements AutoCloseable {
         public static final Certificates NONE = new Certificates(() -> null, Set::of);
     }
 
-    ActivityLog(String name, String dataDirectory, Datastore store, CallCounts calls, Certificates certificates) {
+    ActivityLog(String name, String dataDirectory, MemberStore store, CallCounts calls, Certificates certificates) {
         this.name = name;
         this.dataDirectory = dataDirectory;
         this.store = store;
@@ -69,7 +69,7 @@ public final class ActivityLog implements AutoCloseable {
 
     /** Creates an activity log and starts sampling. Close the log before closing the store. */
     public static ActivityLog start(
-            String name, String dataDirectory, Datastore store, CallCounts calls, Certificates certificates) {
+            String name, String dataDirectory, MemberStore store, CallCounts calls, Certificates certificates) {
         ActivityLog log = new ActivityLog(name, dataDirectory, store, calls, certificates);
         var unused = log.steps.scheduleAtFixedRate(() -> runSafely(log::step), 0, STEP_MILLIS, TimeUnit.MILLISECONDS);
         return log;

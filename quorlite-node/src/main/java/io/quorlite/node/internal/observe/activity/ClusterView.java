@@ -1,9 +1,9 @@
 package io.quorlite.node.internal.observe.activity;
 
-import io.quorlite.counts.PeerCounts;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreStatus;
-import io.quorlite.disk.DiskStatus;
+import io.quorlite.datastore.internal.DiskStatus;
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.datastore.internal.PeerCounts;
 import io.quorlite.node.internal.data.backup.BackupState;
 import io.quorlite.node.internal.observe.activity.Event.Kind;
 import io.quorlite.replication.Member;
@@ -52,7 +52,10 @@ record ClusterView(
      * @param before the members in the previous view, by ID; empty on the first call
      */
     static ClusterView read(
-            Datastore store, Map<Long, MemberState> before, @Nullable Instant certificateEnd, Set<String> authorities) {
+            MemberStore store,
+            Map<Long, MemberState> before,
+            @Nullable Instant certificateEnd,
+            Set<String> authorities) {
         DatastoreStatus status = store.status();
         Set<Long> connectedIds = new HashSet<>();
         for (PeerCounts peer : store.counts().replication().peers()) {

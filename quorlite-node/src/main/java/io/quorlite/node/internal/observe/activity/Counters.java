@@ -1,10 +1,10 @@
 package io.quorlite.node.internal.observe.activity;
 
-import io.quorlite.counts.Durations;
-import io.quorlite.datastore.Datastore;
-import io.quorlite.datastore.DatastoreCounts;
-import io.quorlite.server.CallCounts;
-import io.quorlite.watch.WatchStats;
+import io.quorlite.datastore.internal.DatastoreCounts;
+import io.quorlite.datastore.internal.Durations;
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.datastore.internal.WatchStats;
+import io.quorlite.server.internal.metrics.CallCounts;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +35,7 @@ record Counters(long atNanos, long writes, long reads, long events, int watches,
         }
     }
 
-    static Counters read(Datastore store, CallCounts calls) {
+    static Counters read(MemberStore store, CallCounts calls) {
         DatastoreCounts counts = store.counts();
         WatchStats watches = counts.watches();
         Calls writes = Calls.NONE;

@@ -1,6 +1,6 @@
 package io.quorlite.node.internal.observe.activity;
 
-import io.quorlite.counts.Durations;
+import io.quorlite.datastore.internal.Durations;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.quorlite.node.internal.observe.activity;
 
-import io.quorlite.datastore.Datastore;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.etcd.internal.usage.UsageCounters;
 import io.quorlite.internal.kvstore.index.GroupedSpace;
 import io.quorlite.internal.kvstore.index.KeyGrouping;
@@ -49,7 +49,7 @@ public final class SpaceSurvey {
 
     private static final Group NO_NAMESPACE = Group.of("");
 
-    private final Datastore store;
+    private final MemberStore store;
     private volatile @Nullable Space latest;
     private volatile long staleNanos;
     private CompletableFuture<Void> scanning = CompletableFuture.completedFuture(null); // guarded by this
@@ -58,7 +58,7 @@ public final class SpaceSurvey {
     /** The result of a scan. Each key is counted only under its longest matching prefix. */
     public record Space(List<String> apiServers, Map<Group, SpaceUsage> prefixes, Map<Group, SpaceUsage> namespaces) {}
 
-    public SpaceSurvey(Datastore store) {
+    public SpaceSurvey(MemberStore store) {
         this.store = store;
     }
 

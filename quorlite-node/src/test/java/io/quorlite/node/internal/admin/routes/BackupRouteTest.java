@@ -3,9 +3,9 @@ package io.quorlite.node.internal.admin.routes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.LoopbackCluster;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.node.internal.admin.server.AdminCaller;
 import io.quorlite.node.internal.admin.server.AdminReply;
 import io.quorlite.node.internal.admin.server.AdminRequest;
@@ -33,7 +33,7 @@ class BackupRouteTest {
     /** A backup that is being sent is unlinked but still occupies disk space. */
     @Test
     void limitsConcurrentBackupDownloads() throws Exception {
-        try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(folder.resolve("data")))) {
+        try (MemberStore store = MemberStore.open(DatastoreConfig.inDirectory(folder.resolve("data")))) {
             store.checkLinearizable().get(30, TimeUnit.SECONDS);
             BackupRoute route = new BackupRoute(store, () -> false, () -> {});
             List<FileChannel> sent = List.of(create(route), create(route));

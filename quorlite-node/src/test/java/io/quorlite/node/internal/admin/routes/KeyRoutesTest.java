@@ -3,8 +3,8 @@ package io.quorlite.node.internal.admin.routes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
 import io.quorlite.mvcc.Op;
@@ -35,12 +35,12 @@ class KeyRoutesTest {
     @TempDir
     Path folder;
 
-    private Datastore store;
+    private MemberStore store;
     private Routes routes;
 
     @BeforeEach
     void open() throws Exception {
-        store = Datastore.open(DatastoreConfig.inDirectory(folder));
+        store = MemberStore.open(DatastoreConfig.inDirectory(folder));
         routes = new Routes();
         KeyRoutes.add(routes, store);
     }

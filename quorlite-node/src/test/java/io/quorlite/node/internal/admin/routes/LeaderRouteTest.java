@@ -3,8 +3,8 @@ package io.quorlite.node.internal.admin.routes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.node.internal.admin.api.NodeRecord;
 import io.quorlite.node.internal.admin.api.NodeStatus;
 import io.quorlite.node.internal.admin.server.AdminCaller;
@@ -37,13 +37,13 @@ class LeaderRouteTest {
     @TempDir
     Path folder;
 
-    private Datastore store;
+    private MemberStore store;
     private String leaderAddress;
     private LeaderRoute route;
 
     @BeforeEach
     void start() throws IOException {
-        store = Datastore.open(DatastoreConfig.inDirectory(folder));
+        store = MemberStore.open(DatastoreConfig.inDirectory(folder));
         store.checkLinearizable().join();
         leaderAddress = "127.0.0.1:" + FreePorts.drawOne();
         MemoryRecords records = new MemoryRecords();

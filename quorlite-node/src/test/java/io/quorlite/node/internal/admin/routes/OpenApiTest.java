@@ -4,9 +4,9 @@ import static java.util.Map.entry;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.backup.BackupFacts;
-import io.quorlite.backup.RestorePlan;
-import io.quorlite.backup.RestoreProgress;
+import io.quorlite.datastore.internal.BackupFacts;
+import io.quorlite.datastore.internal.RestorePlan;
+import io.quorlite.datastore.internal.RestoreProgress;
 import io.quorlite.node.internal.admin.api.ClusterStatus;
 import io.quorlite.node.internal.admin.api.CreateTokenRequest;
 import io.quorlite.node.internal.admin.api.EventsCleanupRequest;

@@ -1,18 +1,18 @@
 package io.quorlite.node.internal.admin.status;
 
-import io.quorlite.node.internal.admin.api.MemberState;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.datastore.IndexMemory;
+import io.quorlite.datastore.internal.Role;
+import io.quorlite.datastore.internal.replication.Impairment;
 import io.quorlite.internal.membership.roles.MemberAttributes;
 import io.quorlite.node.internal.admin.api.ClusterStatus;
+import io.quorlite.node.internal.admin.api.MemberState;
 import io.quorlite.node.internal.admin.api.MemberStatus;
 import io.quorlite.node.internal.admin.api.NodeStatus;
 import io.quorlite.node.internal.admin.api.SqlQuotaUsage;
 import io.quorlite.node.internal.admin.status.ClusterSummary.MemberResponse;
 import io.quorlite.node.internal.data.backup.BackupStatus;
-import io.quorlite.replication.Impairment;
-import io.quorlite.roles.Role;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -3,10 +3,10 @@ package io.quorlite.node.internal.admin.status;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
-import io.quorlite.etcd.EtcdServer;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.etcd.EtcdServerConfig;
+import io.quorlite.etcd.internal.host.RunningServer;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.node.internal.admin.api.NodeStatus;
 import io.quorlite.node.internal.admin.routes.AdminRoutes;
@@ -48,16 +48,16 @@ class NodeMetricsTest {
     @TempDir
     Path folder;
 
-    private Datastore store;
-    private EtcdServer server;
+    private MemberStore store;
+    private RunningServer server;
     private StatusSource status;
     private Routes routes;
 
     @BeforeEach
     void start() throws Exception {
-        store = Datastore.open(DatastoreConfig.inDirectory(folder.resolve("data")));
+        store = MemberStore.open(DatastoreConfig.inDirectory(folder.resolve("data")));
         store.checkLinearizable().get(30, TimeUnit.SECONDS);
-        server = EtcdServer.start(
+        server = RunningServer.start(
                 store, EtcdServerConfig.builder().listen("127.0.0.1", 0).build());
         LocalNode node = new LocalNode(
                 "n1",

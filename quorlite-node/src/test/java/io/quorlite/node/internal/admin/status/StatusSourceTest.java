@@ -1,12 +1,12 @@
 package io.quorlite.node.internal.admin.status;
 
-import io.quorlite.node.internal.admin.api.MemberState;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.node.internal.admin.api.ClusterStatus;
+import io.quorlite.node.internal.admin.api.MemberState;
 import io.quorlite.node.internal.admin.api.MemberStatus;
 import io.quorlite.node.internal.admin.api.NodeRecord;
 import io.quorlite.node.internal.admin.api.NodeStatus;
@@ -49,7 +49,7 @@ class StatusSourceTest {
     void timesOutMemberThatTricklesItsResponse() throws Exception {
         ScheduledExecutorService drops = Executors.newSingleThreadScheduledExecutor();
         try (ServerSocket slow = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
-                Datastore store = Datastore.open(DatastoreConfig.inDirectory(folder));
+                MemberStore store = MemberStore.open(DatastoreConfig.inDirectory(folder));
                 StatusSource status = new StatusSource(node(store, "127.0.0.1:" + slow.getLocalPort()))) {
             CompletableFuture<ClusterStatus> asked = CompletableFuture.supplyAsync(status::cluster);
             try (Socket call = slow.accept()) {
@@ -68,7 +68,7 @@ class StatusSourceTest {
     /** The store closes later, and still passes its peers' requests on. */
     @Test
     void failsAPeersRequestAfterItHasClosed() throws Exception {
-        try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(folder))) {
+        try (MemberStore store = MemberStore.open(DatastoreConfig.inDirectory(folder))) {
             LocalNode node = node(store, "127.0.0.1:1");
             new StatusSource(node).close();
 
@@ -78,7 +78,7 @@ class StatusSourceTest {
 
     @Test
     void isNotReadyBeforeTheClientPortsAreOpen() throws Exception {
-        try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(folder));
+        try (MemberStore store = MemberStore.open(DatastoreConfig.inDirectory(folder));
                 StatusSource status = new StatusSource(node(store, "127.0.0.1:1"), null)) {
             store.checkLinearizable().get();
             assertThat(status.local().ready()).isFalse();
@@ -89,8 +89,8 @@ class StatusSourceTest {
 
     @Test
     void nodeOfAnotherClusterAtAMembersAddressIsNotThatMember() throws Exception {
-        try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(folder.resolve("own")));
-                Datastore other = Datastore.open(DatastoreConfig.inDirectory(folder.resolve("other")));
+        try (MemberStore store = MemberStore.open(DatastoreConfig.inDirectory(folder.resolve("own")));
+                MemberStore other = MemberStore.open(DatastoreConfig.inDirectory(folder.resolve("other")));
                 StatusSource foreign = new StatusSource(node(other, "127.0.0.1:1"));
                 StatusSource status = new StatusSource(node(store, "127.0.0.1:1"), member -> foreign.local())) {
             MemberStatus member = status.cluster().members().get(0);
@@ -109,7 +109,7 @@ class StatusSourceTest {
         }
     }
 
-    private LocalNode node(Datastore store, String adminOfN2) {
+    private LocalNode node(MemberStore store, String adminOfN2) {
         records.commit(SystemTxn.put(NodeRecord.recordName(N2), new NodeRecord("n2", adminOfN2, "1", null).encode()))
                 .join();
         return new LocalNode(

@@ -3,6 +3,7 @@ package io.quorlite.node.internal.cluster.join;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorlite.datastore.internal.Role;
 import io.quorlite.internal.membership.roles.MemberAttributes;
 import io.quorlite.jdbc.session.internal.Pem;
 import io.quorlite.mvcc.Bytes;
@@ -16,7 +17,6 @@ import io.quorlite.node.internal.cluster.token.TokenSecret;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ErrorTranslator;
 import io.quorlite.node.internal.support.error.ExitCode;
-import io.quorlite.roles.Role;
 import io.quorlite.system.SystemRecord;
 import io.quorlite.system.SystemTxn;
 import io.quorlite.testing.RealTime;

@@ -1,6 +1,6 @@
 package io.quorlite.node.internal.cluster.join;
 
-import io.quorlite.members.ClusterVersion;
+import io.quorlite.datastore.internal.VersionView;
 import io.quorlite.members.Release;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.node.internal.cluster.pki.CertificateRequests;
@@ -32,7 +32,7 @@ final class JoinFixture implements ClusterState {
     final MemoryRecords records = new MemoryRecords();
     final MemoryMembers members = new MemoryMembers().voter(N1, "n1", "10.0.0.11:2380");
     final NodeSecurity security;
-    final ClusterVersion version = new ClusterVersion(records, new Release(1, 4));
+    final VersionView version = new VersionView(records, new Release(1, 4));
     final Admissions admissions;
     volatile long leaderId = N1;
 

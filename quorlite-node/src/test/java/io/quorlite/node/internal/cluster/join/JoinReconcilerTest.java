@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.quorlite.datastore.DatastoreException;
+import io.quorlite.datastore.internal.Role;
 import io.quorlite.internal.membership.roles.MemberAttributes;
 import io.quorlite.node.internal.cluster.join.JoinFixture.JoiningNode;
 import io.quorlite.node.internal.cluster.pki.DenyList;
 import io.quorlite.node.internal.cluster.token.JoinToken;
 import io.quorlite.replication.Member;
-import io.quorlite.roles.Role;
 import io.quorlite.system.SystemTxn;
 import io.quorlite.testing.RealTime;
 import java.nio.file.Path;

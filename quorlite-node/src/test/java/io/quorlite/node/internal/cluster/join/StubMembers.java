@@ -1,9 +1,9 @@
 package io.quorlite.node.internal.cluster.join;
 
-import io.quorlite.datastore.ClusterMembers;
-import io.quorlite.members.MemberBelongings;
+import io.quorlite.datastore.internal.MemberBelongings;
+import io.quorlite.datastore.internal.MembershipControl;
+import io.quorlite.datastore.internal.QuorumGuard;
 import io.quorlite.replication.Member;
-import io.quorlite.roles.QuorumGuard;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** The parts of {@link ClusterMembers} that most test doubles do not need. */
-public abstract class StubMembers implements ClusterMembers {
+/** The parts of {@link MembershipControl} that most test doubles do not need. */
+public abstract class StubMembers implements MembershipControl {
     @Override
     public List<Member> former() {
         return List.of();

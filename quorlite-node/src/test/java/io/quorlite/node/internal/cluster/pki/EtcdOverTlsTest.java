@@ -12,16 +12,17 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslProvider;
 import io.grpc.stub.StreamObserver;
-import io.quorlite.auth.AuthChange;
-import io.quorlite.auth.Caller;
-import io.quorlite.auth.Permission;
-import io.quorlite.datastore.Accounts;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
-import io.quorlite.etcd.AccessConfig;
-import io.quorlite.etcd.EtcdServer;
+import io.quorlite.datastore.internal.Accounts;
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.datastore.internal.auth.AuthChange;
+import io.quorlite.datastore.internal.auth.Caller;
+import io.quorlite.datastore.internal.auth.Permission;
 import io.quorlite.etcd.EtcdServerConfig;
-import io.quorlite.etcd.TokenSettings;
+import io.quorlite.etcd.internal.ServerHostSettings;
+import io.quorlite.etcd.internal.auth.AccessConfig;
+import io.quorlite.etcd.internal.auth.TokenSettings;
+import io.quorlite.etcd.internal.host.RunningServer;
 import io.quorlite.etcd.proto.rpc.KVGrpc;
 import io.quorlite.etcd.proto.rpc.PutRequest;
 import io.quorlite.etcd.proto.rpc.RangeRequest;
@@ -85,23 +86,24 @@ class EtcdOverTlsTest {
     private final MemoryRecords records = new MemoryRecords();
     private final DenyList denyList = new DenyList();
     private final List<ManagedChannel> channels = new ArrayList<>();
-    private Datastore store;
-    private EtcdServer server;
+    private MemberStore store;
+    private RunningServer server;
 
     @BeforeEach
     void start() throws Exception {
         denyList.follow(records);
-        store = Datastore.open(DatastoreConfig.inDirectory(folder.resolve("data")));
+        store = MemberStore.open(DatastoreConfig.inDirectory(folder.resolve("data")));
         store.checkLinearizable().get(DEADLINE_SECONDS, TimeUnit.SECONDS); // health probes fail until there is a leader
-        server = EtcdServer.start(
-                store,
+        server = RunningServer.start(
+                store.direct(),
                 EtcdServerConfig.builder()
                         .listen("127.0.0.1", 0)
                         .security(new EtcdServerConfig.Security(
                                 identity.tls(),
                                 ClientCheck.etcd(() -> TestPki.CLUSTER, denyList, InstantSource.system())))
-                        .access(new AccessConfig(TokenSettings.SIMPLE, 4, EtcdCaller::of, false))
-                        .build());
+                        .build(),
+                ServerHostSettings.DEFAULT.withAccess(
+                        new AccessConfig(TokenSettings.SIMPLE, 4, EtcdCaller::of, false)));
     }
 
     @AfterEach

@@ -3,15 +3,16 @@ package io.quorlite.node.internal.cluster.pki;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.quorlite.auth.AuthChange;
-import io.quorlite.auth.Caller;
-import io.quorlite.datastore.Accounts;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
-import io.quorlite.etcd.AccessConfig;
-import io.quorlite.etcd.EtcdServer;
+import io.quorlite.datastore.internal.Accounts;
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.datastore.internal.auth.AuthChange;
+import io.quorlite.datastore.internal.auth.Caller;
 import io.quorlite.etcd.EtcdServerConfig;
-import io.quorlite.etcd.TokenSettings;
+import io.quorlite.etcd.internal.ServerHostSettings;
+import io.quorlite.etcd.internal.auth.AccessConfig;
+import io.quorlite.etcd.internal.auth.TokenSettings;
+import io.quorlite.etcd.internal.host.RunningServer;
 import io.quorlite.jdbc.session.internal.Pem;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.JdkSensitive;
@@ -52,28 +53,29 @@ class SqlOverTlsTest {
 
     private final TestPki pki = new TestPki();
     private volatile boolean revoked;
-    private Datastore store;
-    private EtcdServer server;
+    private MemberStore store;
+    private RunningServer server;
 
     @BeforeEach
     void start() throws Exception {
-        store = Datastore.open(DatastoreConfig.inDirectory(folder.resolve("data")));
+        store = MemberStore.open(DatastoreConfig.inDirectory(folder.resolve("data")));
         store.checkLinearizable().get(60, TimeUnit.SECONDS);
         server = listen("127.0.0.1");
         Files.writeString(folder.resolve("ca.crt"), Pem.of(List.of(pki.ca.certificate())));
     }
 
-    private EtcdServer listen(String host) throws Exception {
+    private RunningServer listen(String host) throws Exception {
         CertificateCheck check = ClientCheck.etcd(() -> TestPki.CLUSTER, new DenyList(), InstantSource.system());
-        return EtcdServer.start(
-                store,
+        return RunningServer.start(
+                store.direct(),
                 EtcdServerConfig.builder()
                         .listen(host, 0)
                         .security(new EtcdServerConfig.Security(
                                 pki.identity(pki.node(1)).tls(),
                                 (certificate, member) -> revoked ? "revoked" : check.refusal(certificate, member)))
-                        .access(new AccessConfig(TokenSettings.SIMPLE, 4, EtcdCaller::of, false))
-                        .build());
+                        .build(),
+                ServerHostSettings.DEFAULT.withAccess(
+                        new AccessConfig(TokenSettings.SIMPLE, 4, EtcdCaller::of, false)));
     }
 
     @AfterEach
@@ -153,7 +155,7 @@ class SqlOverTlsTest {
 
     @Test
     void rejectsServerCertificateOfAnotherCaOrHost() throws Exception {
-        EtcdServer misnamed = listen("127.0.0.7");
+        RunningServer misnamed = listen("127.0.0.7");
         String url = as(pki.client());
         try {
             assertThat(refused(url.replace("127.0.0.1:" + server.port(), "127.0.0.7:" + misnamed.port()))

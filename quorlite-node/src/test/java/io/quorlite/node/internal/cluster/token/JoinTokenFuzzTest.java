@@ -2,10 +2,10 @@ package io.quorlite.node.internal.cluster.token;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorlite.datastore.internal.Role;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.node.internal.cluster.pki.SpkiPin;
 import io.quorlite.replication.PeerAddress;
-import io.quorlite.roles.Role;
 import io.quorlite.testing.fuzz.FuzzTarget;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

@@ -3,10 +3,10 @@ package io.quorlite.node.internal.cluster.token;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorlite.datastore.internal.Role;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.node.internal.cluster.pki.SpkiPin;
 import io.quorlite.replication.PeerAddress;
-import io.quorlite.roles.Role;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.quorlite.node.internal.data.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.backup.BackupFiles;
 import io.quorlite.internal.backup.Passphrase;
 import io.quorlite.node.internal.data.backup.format.PackedBackup;
@@ -45,7 +45,7 @@ class BackupSchedulerTest {
         Path backups = folder.resolve("backups");
         Path unmounted = folder.resolve("share/backups");
         AtomicReference<BackupSettings> settings = new AtomicReference<>(settings(Map.of()));
-        try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(folder.resolve("data")));
+        try (MemberStore store = MemberStore.open(DatastoreConfig.inDirectory(folder.resolve("data")));
                 BackupScheduler keeper =
                         BackupScheduler.start(store, "n1", folder.resolve("data/staging"), settings::get, () -> CA)) {
             BackupStatus first = await(store, status -> status.lastSuccess() != null);
@@ -88,10 +88,10 @@ class BackupSchedulerTest {
         BackupSettings often = settings(Map.of(SettingKey.BACKUP_DIRECTORY, backups.toString()));
         BackupSettings rarely =
                 settings(Map.of(SettingKey.BACKUP_DIRECTORY, backups.toString(), SettingKey.BACKUP_EVERY, "12h"));
-        Datastore.open(DatastoreConfig.inDirectory(folder.resolve("data"))).close();
+        MemberStore.open(DatastoreConfig.inDirectory(folder.resolve("data"))).close();
         Directories.copy(folder.resolve("data"), folder.resolve("image"));
         String lost;
-        try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(folder.resolve("data")));
+        try (MemberStore store = MemberStore.open(DatastoreConfig.inDirectory(folder.resolve("data")));
                 BackupScheduler scheduler =
                         BackupScheduler.start(store, "n1", folder.resolve("data/staging"), () -> often, () -> CA)) {
             lost = String.valueOf(
@@ -99,7 +99,7 @@ class BackupSchedulerTest {
             assertThat(scheduler.divergedBackups()).isNull();
         }
 
-        try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(folder.resolve("image")));
+        try (MemberStore store = MemberStore.open(DatastoreConfig.inDirectory(folder.resolve("image")));
                 BackupScheduler scheduler =
                         BackupScheduler.start(store, "n1", folder.resolve("image/staging"), () -> rarely, () -> CA)) {
             Polling.await("a warning", () -> scheduler.divergedBackups() != null);
@@ -115,7 +115,7 @@ class BackupSchedulerTest {
         return BackupSettings.of(Configuration.load(all, Map.of(), folder.resolve("config.yaml")), folder);
     }
 
-    private static BackupStatus await(Datastore store, Predicate<BackupStatus> reached) throws InterruptedException {
+    private static BackupStatus await(MemberStore store, Predicate<BackupStatus> reached) throws InterruptedException {
         while (true) { // limited by the test's timeout
             BackupStatus status = BackupStatus.of(store.system(), Instant.now());
             if (reached.test(status)) {

@@ -4,10 +4,10 @@ import static io.quorlite.datastore.LoopbackCluster.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.quorlite.auth.Caller;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.ReadLevel;
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.datastore.internal.auth.Caller;
 import io.quorlite.internal.backup.Passphrase;
 import io.quorlite.internal.backup.changes.RecoveryPoint;
 import io.quorlite.internal.sql.pages.DatabaseHeader;
@@ -77,7 +77,7 @@ class BackupsOfReleasesTest {
     @FieldSource("RELEASES")
     void restoresPlainBackupIntoRunningCluster(String release) throws Exception {
         unzipFixtures(release);
-        try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(temp.resolve("running")))) {
+        try (MemberStore store = MemberStore.open(DatastoreConfig.inDirectory(temp.resolve("running")))) {
             get(store.put(Op.Put.of(Bytes.utf8("replaced"), Bytes.utf8("1"))));
 
             store.restoreCluster(temp.resolve("plain.db"), true, bytes -> {});
@@ -94,7 +94,7 @@ class BackupsOfReleasesTest {
         assertThat(PackedBackup.unpack(temp.resolve("compressed.db.zst"), unpacked, null))
                 .isNull();
 
-        try (Datastore store = restore(unpacked)) {
+        try (MemberStore store = restore(unpacked)) {
             assertDataOfRevision4(store);
             assertThat(quotas(store)).isEqualTo(release.equals("0.3") ? List.of() : List.of(FIRST_QUOTA));
         }
@@ -107,7 +107,7 @@ class BackupsOfReleasesTest {
         unzipFixtures(release);
         assertCa(PackedBackup.unpack(temp.resolve("encrypted.db.enc"), unpacked, passphrase()));
 
-        try (Datastore store = restore(unpacked)) {
+        try (MemberStore store = restore(unpacked)) {
             assertDataOfRevision4(store);
             assertThat(quotas(store)).isEqualTo(release.equals("0.3") ? List.of() : List.of(FIRST_QUOTA));
         }
@@ -126,11 +126,11 @@ class BackupsOfReleasesTest {
             recovery.rebuild(RecoveryPoint.LATEST, latest);
         }
 
-        try (Datastore store = restore(unpacked)) {
+        try (MemberStore store = restore(unpacked)) {
             assertDataOfRevision4(store);
             assertThat(quotas(store)).isEqualTo(release.equals("0.3") ? List.of() : List.of(FIRST_QUOTA));
         }
-        try (Datastore store = restore(latest)) {
+        try (MemberStore store = restore(latest)) {
             assertThat(keys(store))
                     .extracting(KeyValue::key, KeyValue::value, KeyValue::modRevision)
                     .containsExactly(
@@ -154,7 +154,7 @@ class BackupsOfReleasesTest {
             assertCa(recovery.clusterCa());
         }
 
-        try (Datastore store = restore(unpacked)) {
+        try (MemberStore store = restore(unpacked)) {
             assertThat(keys(store))
                     .extracting(KeyValue::key, KeyValue::value, KeyValue::modRevision)
                     .containsExactly(
@@ -178,7 +178,7 @@ class BackupsOfReleasesTest {
         assertThat(Inventory.ofBackup(temp.resolve("plain.db")).carriedTo("n1"))
                 .containsEntry(SettingKey.COMPACTION_RETENTION, "8h")
                 .containsEntry(SettingKey.QUOTA, "1GiB");
-        try (Datastore store = restore(temp.resolve("plain.db"))) {
+        try (MemberStore store = restore(temp.resolve("plain.db"))) {
             get(store.checkLinearizable());
             assertThat(store.membership().leaderDomain()).isEqualTo("east");
             assertThat(Inventory.of(store.system().list("")).items())
@@ -212,7 +212,7 @@ class BackupsOfReleasesTest {
 
     /** Restores a backup and inserts an item. Then expects the items of revision 4, followed by {@code laterItems}. */
     private void assertShopAcceptsWrite(Path backup, String... laterItems) throws Exception {
-        try (Datastore store = restore(backup);
+        try (MemberStore store = restore(backup);
                 Connection shop = store.databases().dataSource("shop").getConnection()) {
             shop.createStatement().execute("INSERT INTO item (name) VALUES ('new')");
 
@@ -227,7 +227,7 @@ class BackupsOfReleasesTest {
         Directories.unzip(getClass(), "release-" + release + ".zip", temp);
     }
 
-    private static List<PrefixQuota> quotas(Datastore store) {
+    private static List<PrefixQuota> quotas(MemberStore store) {
         return PrefixQuota.in(store.system().list(PrefixQuota.RECORDS));
     }
 
@@ -235,11 +235,11 @@ class BackupsOfReleasesTest {
         return Passphrase.in(temp.resolve("passphrase"));
     }
 
-    private Datastore restore(Path backup) throws IOException {
+    private MemberStore restore(Path backup) throws IOException {
         DatastoreConfig config = DatastoreConfig.inDirectory(temp.resolve("from-" + backup.getFileName()));
-        Datastore.restore(backup, config);
+        MemberStore.restore(backup, config);
         assertChecksums(config.directory());
-        return Datastore.open(config);
+        return MemberStore.open(config);
     }
 
     private static void assertChecksums(Path directory) throws IOException {
@@ -264,7 +264,7 @@ class BackupsOfReleasesTest {
                 .isEqualTo(SpkiPin.of(ca));
     }
 
-    private static void assertDataOfRevision4(Datastore store) throws Exception {
+    private static void assertDataOfRevision4(MemberStore store) throws Exception {
         List<Long> leases = get(store.leases());
         assertThat(leases).hasSize(1);
         assertThat(keys(store))
@@ -277,12 +277,12 @@ class BackupsOfReleasesTest {
         assertThat(store.version().current()).isEqualTo(Release.THIS);
     }
 
-    private static List<KeyValue> keys(Datastore store) throws Exception {
+    private static List<KeyValue> keys(MemberStore store) throws Exception {
         return get(store.range(Op.Range.of(KeyRange.all()), ReadLevel.LINEARIZABLE))
                 .kvs();
     }
 
-    private static List<String> rows(Datastore store, String database, String query) throws SQLException {
+    private static List<String> rows(MemberStore store, String database, String query) throws SQLException {
         List<String> rows = new ArrayList<>();
         try (Connection connection = store.databases().dataSource(database).getConnection();
                 ResultSet row = connection.createStatement().executeQuery(query)) {

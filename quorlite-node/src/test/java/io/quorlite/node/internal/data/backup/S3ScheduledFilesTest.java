@@ -3,8 +3,8 @@ package io.quorlite.node.internal.data.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.backup.BackupLineage;
 import io.quorlite.node.internal.data.backup.format.Packing;
 import io.quorlite.node.internal.data.backup.format.TestPacking;
@@ -53,7 +53,7 @@ class S3ScheduledFilesTest {
 
     @BeforeAll
     static void writeBackup() throws Exception {
-        try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(temp.resolve("data")))) {
+        try (MemberStore store = MemberStore.open(DatastoreConfig.inDirectory(temp.resolve("data")))) {
             store.checkLinearizable().get(30, TimeUnit.SECONDS);
             clusterId = store.status().clusterId();
             lineage = BackupLineage.of(store.backup(temp.resolve("plain")));

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorlite.backup.Backup;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.backup.BackupFiles;
 import io.quorlite.internal.backup.BackupLineage;
 import io.quorlite.mvcc.Bytes;
@@ -62,7 +62,7 @@ class ScheduledFilesTest {
     @Test
     void pruneLeavesManualForeignAndCorruptFilesAlone() throws Exception {
         Path backups = Files.createDirectory(folder.resolve("backups"));
-        try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(folder.resolve("data")))) {
+        try (MemberStore store = MemberStore.open(DatastoreConfig.inDirectory(folder.resolve("data")))) {
             store.checkLinearizable().get(30, TimeUnit.SECONDS);
             ScheduledFiles files = files(backups, store.status().clusterId());
             Path first = backups.resolve(files.next(NOW, ".db"));
@@ -87,7 +87,7 @@ class ScheduledFilesTest {
      */
     private List<String> backUp(String data, int second, int writes) throws Exception {
         Path backups = Files.createDirectories(folder.resolve("backups"));
-        try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(folder.resolve(data)))) {
+        try (MemberStore store = MemberStore.open(DatastoreConfig.inDirectory(folder.resolve(data)))) {
             store.checkLinearizable().get(30, TimeUnit.SECONDS);
             for (int i = 0; i < writes; i++) {
                 store.put(Op.Put.of(Bytes.utf8(data), Bytes.utf8("value"))).get(30, TimeUnit.SECONDS);

@@ -2,12 +2,12 @@ package io.quorlite.node.internal.observe.activity;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.Op;
 import io.quorlite.node.internal.observe.activity.Event.Kind;
-import io.quorlite.server.CallCounts;
+import io.quorlite.server.internal.metrics.CallCounts;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -21,7 +21,7 @@ class ActivityLogTest {
 
     @Test
     void returnsEntriesAfterStepAndLimitsRetainedEntries() throws Exception {
-        try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(folder.resolve("data")));
+        try (MemberStore store = MemberStore.open(DatastoreConfig.inDirectory(folder.resolve("data")));
                 ActivityLog log =
                         new ActivityLog("n1", "/data", store, new CallCounts(), ActivityLog.Certificates.NONE)) {
             store.checkLinearizable().get(30, TimeUnit.SECONDS);

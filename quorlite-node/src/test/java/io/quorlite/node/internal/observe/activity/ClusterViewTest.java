@@ -2,7 +2,7 @@ package io.quorlite.node.internal.observe.activity;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.disk.DiskStatus.Room;
+import io.quorlite.datastore.internal.DiskStatus.Room;
 import io.quorlite.node.internal.data.backup.BackupState;
 import io.quorlite.node.internal.observe.activity.ClusterView.Contact;
 import io.quorlite.node.internal.observe.activity.ClusterView.MemberState;

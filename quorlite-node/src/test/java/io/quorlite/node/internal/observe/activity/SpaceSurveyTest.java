@@ -2,8 +2,8 @@ package io.quorlite.node.internal.observe.activity;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.kvstore.index.SpaceUsage;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
@@ -24,12 +24,12 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 @RealTime
 class SpaceSurveyTest {
-    private Datastore store;
+    private MemberStore store;
     private SpaceSurvey survey;
 
     @BeforeEach
     void open(@TempDir Path folder) throws Exception {
-        store = Datastore.open(DatastoreConfig.inDirectory(folder));
+        store = MemberStore.open(DatastoreConfig.inDirectory(folder));
         store.checkLinearizable().get(30, TimeUnit.SECONDS);
         survey = new SpaceSurvey(store);
     }

@@ -9,10 +9,10 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
-import io.quorlite.etcd.EtcdServer;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.etcd.EtcdServerConfig;
+import io.quorlite.etcd.internal.host.RunningServer;
 import io.quorlite.etcd.proto.rpc.KVGrpc;
 import io.quorlite.etcd.proto.rpc.PutRequest;
 import io.quorlite.testing.Full;
@@ -52,8 +52,8 @@ class TracesTest {
     @Test
     void spanJoinsClientsSampledTrace() throws Exception {
         try (MockCollector collector = new MockCollector();
-                Datastore store = Datastore.open(DatastoreConfig.inDirectory(folder.resolve("data")));
-                EtcdServer server = EtcdServer.start(
+                MemberStore store = MemberStore.open(DatastoreConfig.inDirectory(folder.resolve("data")));
+                RunningServer server = RunningServer.start(
                         store, EtcdServerConfig.builder().listen("127.0.0.1", 0).build());
                 Traces traces = Traces.start(collector.address(), 0, ORIGIN)) {
             store.checkLinearizable().get(60, TimeUnit.SECONDS);
@@ -81,7 +81,7 @@ class TracesTest {
         }
     }
 
-    private static void put(EtcdServer server, @Nullable String traceParent) throws InterruptedException {
+    private static void put(RunningServer server, @Nullable String traceParent) throws InterruptedException {
         ManagedChannel channel = NettyChannelBuilder.forAddress("127.0.0.1", server.port())
                 .usePlaintext()
                 .build();

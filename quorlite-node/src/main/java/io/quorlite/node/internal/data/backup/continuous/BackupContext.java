@@ -1,6 +1,6 @@
 package io.quorlite.node.internal.data.backup.continuous;
 
-import io.quorlite.datastore.Datastore;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.backup.changes.ChangeFeed;
 import io.quorlite.node.internal.data.backup.continuous.UploadState.Progress;
 import io.quorlite.node.internal.data.backup.targets.BackupTarget;
@@ -16,7 +16,7 @@ import java.util.function.UnaryOperator;
  * @param runningOffset {@link UploadState#runningMillis} minus the steady clock, while this member is the uploader
  */
 record BackupContext(
-        Datastore store,
+        MemberStore store,
         String node,
         ContinuousSettings settings,
         BackupTarget target,
@@ -29,7 +29,7 @@ record BackupContext(
 
     /** Creates the context, and opens the feed of this member's committed changes. The caller must close the feed. */
     static BackupContext open(
-            Datastore store,
+            MemberStore store,
             String node,
             ContinuousSettings settings,
             BackupTarget target,

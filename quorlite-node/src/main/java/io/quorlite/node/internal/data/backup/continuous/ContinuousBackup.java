@@ -1,6 +1,6 @@
 package io.quorlite.node.internal.data.backup.continuous;
 
-import io.quorlite.datastore.Datastore;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.node.internal.cluster.settings.ClusterSettings;
 import io.quorlite.node.internal.cluster.settings.SharedSettings;
 import io.quorlite.node.internal.data.backup.targets.BackupTarget;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ContinuousBackup implements AutoCloseable {
 
-    private final Datastore store;
+    private final MemberStore store;
     private final String node;
     private final DataFolder folder;
     private final Callable<byte[]> clusterCa;
@@ -36,7 +36,7 @@ public final class ContinuousBackup implements AutoCloseable {
     private boolean closed;
 
     private ContinuousBackup(
-            Datastore store,
+            MemberStore store,
             String node,
             DataFolder folder,
             @Nullable Configuration firstStart,
@@ -56,7 +56,7 @@ public final class ContinuousBackup implements AutoCloseable {
      * @param clusterCa exports the cluster's CA
      */
     public static ContinuousBackup start(
-            Datastore store,
+            MemberStore store,
             String node,
             DataFolder folder,
             ClusterSettings cluster,

@@ -1,9 +1,9 @@
 package io.quorlite.node.internal.data.backup.continuous;
 
 import io.quorlite.backup.Backup;
-import io.quorlite.datastore.Datastore;
-import io.quorlite.datastore.HashResult;
 import io.quorlite.datastore.IndexMemory;
+import io.quorlite.datastore.internal.HashResult;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.backup.BackupFiles;
 import io.quorlite.internal.backup.changes.RecoveryPoint;
 import io.quorlite.internal.kvstore.table.StorePosition;
@@ -74,7 +74,7 @@ public final class RestoreDrill {
             long millis) {}
 
     private final BackupContext context;
-    private final Datastore store;
+    private final MemberStore store;
     private final ForkWatch forks;
     private final ExecutorService threads;
     private final Semaphore idle = new Semaphore(1);

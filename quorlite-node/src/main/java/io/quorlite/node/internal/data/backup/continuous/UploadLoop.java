@@ -1,7 +1,7 @@
 package io.quorlite.node.internal.data.backup.continuous;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreException;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.backup.changes.ChangeFeed;
 import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.internal.support.Loggers;
@@ -46,7 +46,7 @@ final class UploadLoop {
     /** How long a stopping node tries to upload its last changes. */
     private static final Duration FLUSH_MAX = Duration.ofSeconds(3);
 
-    private final Datastore store;
+    private final MemberStore store;
     private final BackupContext context;
     private final ChangeFeed feed;
     private final Uploader uploader;

@@ -5,9 +5,9 @@ import static io.quorlite.testing.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.LoopbackCluster;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.backup.changes.RecoveryPoint;
 import io.quorlite.internal.support.FileTrees;
 import io.quorlite.mvcc.KeyValue;
@@ -270,7 +270,7 @@ class BackupSimulationTest {
             stopAll();
         }
         var unused = pause();
-        try (Datastore trial = uploads.refound(temp.resolve("trial"))) {
+        try (MemberStore trial = uploads.refound(temp.resolve("trial"))) {
             uploads.start("trial", trial);
             uploads.awaitUploaded(trial);
             await("an early warning", () -> down || uploads.status(leader()).fork() != null);
@@ -311,13 +311,13 @@ class BackupSimulationTest {
     private void refound() throws Exception {
         stopAll();
         uploads.continues = "";
-        try (Datastore empty = Datastore.open(DatastoreConfig.inDirectory(temp.resolve("empty")))) {
+        try (MemberStore empty = MemberStore.open(DatastoreConfig.inDirectory(temp.resolve("empty")))) {
             uploads.start("empty", empty);
             assertThat(uploads.awaitFailure(empty)).contains("To bring that data back");
             uploads.kill("empty");
         }
         doubtful.add(pause() - 1);
-        try (Datastore founder = uploads.refound(temp.resolve("founder"))) {
+        try (MemberStore founder = uploads.refound(temp.resolve("founder"))) {
             assertThat(ClientData.keysAt(founder, 0))
                     .isEqualTo(history.lastEntry().getValue());
             uploads.start("founder", founder);
@@ -384,7 +384,7 @@ class BackupSimulationTest {
         List.of("n0", "n1", "n2").forEach(action);
     }
 
-    private Datastore member(String node) {
+    private MemberStore member(String node) {
         return cluster.member(Integer.parseInt(node.substring(1)));
     }
 
@@ -392,7 +392,7 @@ class BackupSimulationTest {
         return "n" + cluster.leader();
     }
 
-    private Datastore leader() throws Exception {
+    private MemberStore leader() throws Exception {
         return cluster.member(cluster.leader());
     }
 }

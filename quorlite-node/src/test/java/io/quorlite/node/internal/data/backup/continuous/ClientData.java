@@ -2,8 +2,8 @@ package io.quorlite.node.internal.data.backup.continuous;
 
 import static io.quorlite.datastore.LoopbackCluster.get;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.ReadLevel;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.mvcc.KeyRange;
 import io.quorlite.mvcc.KeyValue;
 import io.quorlite.mvcc.Op;
@@ -22,7 +22,7 @@ import java.util.TreeMap;
  * @param rows by database name, a digest of each row of the table {@code t}
  */
 record ClientData(List<KeyValue> keys, List<Long> leases, Map<String, List<String>> rows) {
-    static ClientData of(Datastore store) throws Exception {
+    static ClientData of(MemberStore store) throws Exception {
         List<KeyValue> keys = keysAt(store, 0);
         Map<String, List<String>> rows = new TreeMap<>();
         for (String name : store.databases().names()) {
@@ -31,12 +31,12 @@ record ClientData(List<KeyValue> keys, List<Long> leases, Map<String, List<Strin
         return new ClientData(keys, get(store.leases()).stream().sorted().toList(), rows);
     }
 
-    static List<KeyValue> keysAt(Datastore store, long revision) throws Exception {
+    static List<KeyValue> keysAt(MemberStore store, long revision) throws Exception {
         return get(store.range(Op.Range.of(KeyRange.all(), revision, 0), ReadLevel.LINEARIZABLE))
                 .kvs();
     }
 
-    private static List<String> rowsOf(Datastore store, String database) throws SQLException {
+    private static List<String> rowsOf(MemberStore store, String database) throws SQLException {
         List<String> rows = new ArrayList<>();
         try (Connection connection = store.databases().dataSource(database).getConnection();
                 Statement statement = connection.createStatement();
@@ -49,7 +49,7 @@ record ClientData(List<KeyValue> keys, List<Long> leases, Map<String, List<Strin
         return rows;
     }
 
-    static void execute(Datastore store, String database, String sql) throws SQLException {
+    static void execute(MemberStore store, String database, String sql) throws SQLException {
         try (Connection connection = store.databases().dataSource(database).getConnection();
                 Statement statement = connection.createStatement()) {
             statement.execute(sql);

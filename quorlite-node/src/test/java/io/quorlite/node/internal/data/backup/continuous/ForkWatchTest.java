@@ -4,10 +4,10 @@ import static io.quorlite.testing.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.LoopbackCluster;
-import io.quorlite.datastore.QuorumLoss;
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.datastore.internal.QuorumLoss;
 import io.quorlite.internal.backup.changes.RecoveryPoint;
 import io.quorlite.testing.Directories;
 import io.quorlite.testing.Full;
@@ -31,14 +31,14 @@ class ForkWatchTest {
     Path temp;
 
     private UploadingMembers uploads;
-    private Datastore old;
-    private Datastore restored;
+    private MemberStore old;
+    private MemberStore restored;
 
     @BeforeEach
     void restore() throws Exception {
         uploads = new UploadingMembers(temp);
         uploads.retention = Duration.ofHours(4);
-        old = Datastore.open(DatastoreConfig.inDirectory(temp.resolve("old")));
+        old = MemberStore.open(DatastoreConfig.inDirectory(temp.resolve("old")));
         uploads.start("old", old);
         uploads.awaitUploaded(old);
         uploads.stop("old");
@@ -108,7 +108,7 @@ class ForkWatchTest {
         uploads.stop("restored");
         restored.close();
         QuorumLoss.forceNewGroup(temp.resolve("restored"), 42);
-        restored = Datastore.open(DatastoreConfig.inDirectory(temp.resolve("restored")));
+        restored = MemberStore.open(DatastoreConfig.inDirectory(temp.resolve("restored")));
         uploads.start("restored", restored);
         uploads.awaitUploaded(restored);
 

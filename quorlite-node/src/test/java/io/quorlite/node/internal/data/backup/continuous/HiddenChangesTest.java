@@ -4,10 +4,10 @@ import static io.quorlite.testing.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.LoopbackCluster;
-import io.quorlite.datastore.QuorumLoss;
+import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.datastore.internal.QuorumLoss;
 import io.quorlite.internal.backup.changes.RecoveryPoint;
 import io.quorlite.internal.support.FileTrees;
 import io.quorlite.node.internal.data.backup.format.Envelope;
@@ -38,7 +38,7 @@ class HiddenChangesTest {
     @TempDir
     Path temp;
 
-    private final Map<String, Datastore> stores = new HashMap<>();
+    private final Map<String, MemberStore> stores = new HashMap<>();
     private UploadingMembers uploads;
 
     @BeforeEach
@@ -46,7 +46,7 @@ class HiddenChangesTest {
         uploads = new UploadingMembers(temp);
         uploads.retention = Duration.ofHours(4);
         uploads.bootstrap = BootstrapChoice.EMPTY;
-        Datastore real = start("real");
+        MemberStore real = start("real");
         uploads.awaitUploaded(real);
         write(real, "night");
         stop("real");
@@ -57,11 +57,11 @@ class HiddenChangesTest {
     @AfterEach
     void close() {
         uploads.close();
-        stores.values().forEach(Datastore::close);
+        stores.values().forEach(MemberStore::close);
     }
 
-    private Datastore start(String name) throws IOException {
-        Datastore store = Datastore.open(DatastoreConfig.inDirectory(temp.resolve(name)));
+    private MemberStore start(String name) throws IOException {
+        MemberStore store = MemberStore.open(DatastoreConfig.inDirectory(temp.resolve(name)));
         stores.put(name, store);
         uploads.start(name, store);
         return store;
@@ -72,7 +72,7 @@ class HiddenChangesTest {
         Objects.requireNonNull(stores.remove(name)).close();
     }
 
-    private void write(Datastore store, String key) throws Exception {
+    private void write(MemberStore store, String key) throws Exception {
         LoopbackCluster.put(store, key, "1");
         uploads.awaitUploaded(store);
     }
@@ -82,7 +82,7 @@ class HiddenChangesTest {
         stop(name);
     }
 
-    private Datastore awaitTimeline(Datastore store, int number) {
+    private MemberStore awaitTimeline(MemberStore store, int number) {
         await(
                 "timeline " + number,
                 () -> uploads.status(store).timeline() == number
@@ -90,7 +90,7 @@ class HiddenChangesTest {
         return store;
     }
 
-    private String awaitWarning(Datastore store) {
+    private String awaitWarning(MemberStore store) {
         await("the warning", () -> uploads.status(store).fork() != null);
         return String.valueOf(uploads.status(store).fork());
     }
@@ -109,7 +109,7 @@ class HiddenChangesTest {
         return advice.replaceFirst(".*?=(\\S+)\\.( .*|$)", "$1");
     }
 
-    private void outlastRetention(Datastore store) throws Exception {
+    private void outlastRetention(MemberStore store) throws Exception {
         write(store, "the uploader runs");
         String earliest = uploads.status(store).earliest();
         for (int i = 0; i < 3; i++) {
@@ -125,7 +125,7 @@ class HiddenChangesTest {
 
     @Test
     void pruningKeepsExpiredObjectsUntilTheirSegmentsAreComparedWithTheLog() throws Exception {
-        Datastore real = start("real");
+        MemberStore real = start("real");
         write(real, "day");
         long first = uploads.recordedBaseIndex(real);
         var unused = uploads.advance(Duration.ofHours(3));
@@ -146,12 +146,12 @@ class HiddenChangesTest {
 
     @Test
     void sqlWriteThatAnImageLacksIsKeptUntilTheOperatorDropsIt() throws Exception {
-        Datastore real = start("real");
+        MemberStore real = start("real");
         real.databases().create("app").get();
         ClientData.execute(real, "app", "CREATE TABLE t(id, v)");
         var proof = uploads.drill("real").run(); // waits for the upload
         stop("real");
-        Datastore image = awaitTimeline(start("image"), 2);
+        MemberStore image = awaitTimeline(start("image"), 2);
         assertThat(image.revision()).isEqualTo(proof.revision());
         String warning = awaitWarning(image);
 
@@ -204,7 +204,7 @@ class HiddenChangesTest {
 
     @Test
     void idleClusterNoticesThatACloneHasContinuedItsTimeline() throws Exception {
-        Datastore real = start("real");
+        MemberStore real = start("real");
         assertThat(uploads.drill("real").run().timeline()).isEqualTo(1);
         writeOn("image", "junk");
 
@@ -256,7 +256,7 @@ class HiddenChangesTest {
             Files.move(uploads.directory.resolve(link.name()), temp.resolve(link.name()));
         }
         var unused = uploads.advance(Duration.ofSeconds(1));
-        Datastore real = start("real");
+        MemberStore real = start("real");
         for (int i = 0; i < 10; i++) {
             write(real, "day" + i);
         }

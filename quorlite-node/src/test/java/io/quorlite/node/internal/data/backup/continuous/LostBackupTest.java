@@ -5,8 +5,8 @@ import static io.quorlite.testing.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.backup.changes.RecoveryPoint;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.node.internal.admin.api.ClusterStatus.Warning;
@@ -43,12 +43,12 @@ class LostBackupTest {
     Path temp;
 
     private UploadingMembers uploads;
-    private Datastore store;
+    private MemberStore store;
 
     @BeforeEach
     void open() throws IOException {
         uploads = new UploadingMembers(temp);
-        store = Datastore.open(DatastoreConfig.inDirectory(temp.resolve("data")));
+        store = MemberStore.open(DatastoreConfig.inDirectory(temp.resolve("data")));
     }
 
     @AfterEach

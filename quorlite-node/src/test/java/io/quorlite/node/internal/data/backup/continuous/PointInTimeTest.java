@@ -4,8 +4,8 @@ import static io.quorlite.datastore.LoopbackCluster.get;
 import static io.quorlite.testing.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.LoopbackCluster;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.backup.changes.RecoveryPoint;
 import io.quorlite.members.Release;
 import io.quorlite.mvcc.Bytes;
@@ -134,7 +134,7 @@ class PointInTimeTest {
     }
 
     private void run(Step step) throws Exception {
-        Datastore leader = leader();
+        MemberStore leader = leader();
         switch (step) {
             case LEASE -> {
                 long lease = 1 + random.nextInt(1_000_000);
@@ -202,7 +202,7 @@ class PointInTimeTest {
 
     /** Writes so many keys at once that some share a log entry. Returns the first revision. */
     private long writeKeys() throws Exception {
-        Datastore leader = leader();
+        MemberStore leader = leader();
         long before = get(leader.checkLinearizable());
         List<CompletableFuture<?>> writes = new ArrayList<>();
         for (int i = random.nextBoolean() ? 3 : 40; i > 0; i--) {
@@ -234,7 +234,7 @@ class PointInTimeTest {
         return Bytes.utf8("key-" + random.nextInt(30));
     }
 
-    private Datastore leader() throws Exception {
+    private MemberStore leader() throws Exception {
         return cluster.member(cluster.leader());
     }
 }

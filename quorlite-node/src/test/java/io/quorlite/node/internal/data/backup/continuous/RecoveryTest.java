@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.backup.changes.ChangeFeed;
 import io.quorlite.internal.backup.changes.ChangeStreams;
 import io.quorlite.internal.backup.changes.RecoveryPoint;
@@ -58,7 +58,7 @@ class RecoveryTest {
         uploads = new UploadingMembers(temp);
         open().close();
         UploadLoopTest.copyTree(temp.resolve("data"), temp.resolve("image"));
-        try (Datastore store = open()) {
+        try (MemberStore store = open()) {
             get(store.databases().create("app"));
             ClientData.execute(store, "app", "CREATE TABLE t (id INTEGER PRIMARY KEY, v BLOB)");
             uploads.start("n1", store);
@@ -72,11 +72,11 @@ class RecoveryTest {
         }
     }
 
-    private Datastore open() throws Exception {
-        return Datastore.open(DatastoreConfig.inDirectory(temp.resolve("data")));
+    private MemberStore open() throws Exception {
+        return MemberStore.open(DatastoreConfig.inDirectory(temp.resolve("data")));
     }
 
-    private void change(Datastore store, Duration after) throws Exception {
+    private void change(MemberStore store, Duration after) throws Exception {
         times.add(uploads.advance(after));
         ClientData.execute(store, "app", "INSERT INTO t (v) VALUES (randomblob(100))");
         put(store, "key-" + times.size(), "1");
@@ -134,7 +134,7 @@ class RecoveryTest {
         Path segment = segmentOf(2);
         ChainLink link = Objects.requireNonNull(
                 ChainLink.parse(uploads.directory.relativize(segment).toString()));
-        try (Datastore store = open();
+        try (MemberStore store = open();
                 ChangeFeed feed = store.openChangeFeed(() -> times.get(2));
                 OutputStream out =
                         Envelope.of(null).wrap(Files.newOutputStream(segment), ChainLink.context(link.firstIndex()))) {
@@ -156,7 +156,7 @@ class RecoveryTest {
                     .history();
         }
         long late = uploads.advance(Duration.ofMinutes(10));
-        try (Datastore other = Datastore.open(DatastoreConfig.inDirectory(temp.resolve("image")));
+        try (MemberStore other = MemberStore.open(DatastoreConfig.inDirectory(temp.resolve("image")));
                 ChangeFeed feed = other.openChangeFeed(() -> late)) {
             while (feed.appliedIndex() < index + 5) {
                 put(other, "of the other history", "1");
@@ -226,8 +226,8 @@ class RecoveryTest {
         uploads.restore(RecoveryPoint.LATEST);
         uploads.continues = Objects.requireNonNull(uploads.result).history();
         long both = uploads.advance(Duration.ofMinutes(1));
-        try (Datastore trial = Datastore.open(DatastoreConfig.inDirectory(temp.resolve("trial")));
-                Datastore store = open()) {
+        try (MemberStore trial = MemberStore.open(DatastoreConfig.inDirectory(temp.resolve("trial")));
+                MemberStore store = open()) {
             uploads.start("trial", trial);
             uploads.awaitUploaded(trial);
             uploads.start("n1", store);
@@ -288,7 +288,7 @@ class RecoveryTest {
 
     @Test
     void fallsBackOnOlderBaseBackup() throws Exception {
-        try (Datastore store = open()) {
+        try (MemberStore store = open()) {
             uploads.start("n1", store);
             uploads.awaitMarked("n1");
             change(store, Duration.ofDays(2));

@@ -6,8 +6,8 @@ import static io.quorlite.testing.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.system.SystemTxn;
 import io.quorlite.testing.Full;
@@ -32,12 +32,12 @@ class RestoreDrillTest {
     Path temp;
 
     private UploadingMembers uploads;
-    private Datastore store;
+    private MemberStore store;
 
     @BeforeEach
     void open() throws IOException {
         uploads = new UploadingMembers(temp);
-        store = Datastore.open(DatastoreConfig.inDirectory(temp.resolve("data")));
+        store = MemberStore.open(DatastoreConfig.inDirectory(temp.resolve("data")));
     }
 
     @AfterEach

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.backup.changes.RecoveryPoint;
 import io.quorlite.node.internal.data.backup.targets.BackupTarget;
 import io.quorlite.node.internal.data.backup.targets.FaultyS3Server;
@@ -39,7 +39,7 @@ class S3FaultsTest {
     private final Path temp;
     private final FaultyS3Server server;
     private final UploadingMembers uploads;
-    private Datastore store;
+    private MemberStore store;
     private long revision;
 
     S3FaultsTest(@TempDir Path temp) throws IOException {
@@ -47,7 +47,7 @@ class S3FaultsTest {
         server = new FaultyS3Server(temp);
         uploads = new UploadingMembers(temp);
         uploads.opener = server::open;
-        store = Datastore.open(DatastoreConfig.inDirectory(temp.resolve("data")));
+        store = MemberStore.open(DatastoreConfig.inDirectory(temp.resolve("data")));
     }
 
     @AfterEach

@@ -7,9 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorlite.backup.RestoreOptions;
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.LoopbackCluster;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.backup.WrongPassphraseException;
 import io.quorlite.internal.backup.changes.ChangeFeed;
 import io.quorlite.internal.backup.changes.RecoveryPoint;
@@ -45,7 +45,7 @@ class UploadLoopTest {
     Path temp;
 
     private UploadingMembers uploads;
-    private Datastore store;
+    private MemberStore store;
 
     @BeforeEach
     void open() throws IOException {
@@ -53,8 +53,8 @@ class UploadLoopTest {
         store = openStore("data");
     }
 
-    private Datastore openStore(String directory) throws IOException {
-        return Datastore.open(DatastoreConfig.builder(temp.resolve(directory))
+    private MemberStore openStore(String directory) throws IOException {
+        return MemberStore.open(DatastoreConfig.builder(temp.resolve(directory))
                 .snapshotEntries(10)
                 .logTailEntries(10)
                 .build());
@@ -384,7 +384,7 @@ class UploadLoopTest {
             for (int member = 0; member < LoopbackCluster.SIZE; member++) {
                 uploads.start("n" + member, cluster.member(member));
             }
-            Datastore leader = cluster.member(cluster.leader());
+            MemberStore leader = cluster.member(cluster.leader());
             uploads.awaitUploaded(leader);
             String first = uploads.status(leader).node();
             uploads.target(first).set(Fault.DOWN);
@@ -402,7 +402,7 @@ class UploadLoopTest {
         Path passphrase = Files.writeString(temp.resolve("passphrase"), "correct horse battery staple\n");
         uploads.passphraseFile = passphrase;
         try (LoopbackCluster cluster = new LoopbackCluster(temp.resolve("cluster"), config -> {}).startAll()) {
-            Datastore uploader = cluster.member(0);
+            MemberStore uploader = cluster.member(0);
             uploads.start("n0", uploader);
             uploads.awaitUploaded(uploader);
             uploads.start("n1", cluster.member(1));
@@ -573,7 +573,7 @@ class UploadLoopTest {
     @Test
     void reportsFollowerWhoseClockDiffersFromTheLeaders() throws Exception {
         try (LoopbackCluster cluster = new LoopbackCluster(temp.resolve("cluster"), config -> {}).startAll()) {
-            Datastore leader = cluster.member(cluster.leader());
+            MemberStore leader = cluster.member(cluster.leader());
             String follower = "n" + cluster.follower();
             uploads.clockError(follower).set(-Duration.ofMinutes(5).toMillis());
             for (int member = 0; member < LoopbackCluster.SIZE; member++) {
@@ -595,7 +595,7 @@ class UploadLoopTest {
         }
     }
 
-    private List<ContinuousStatus.NodeProblem> nodeProblems(Datastore member) {
+    private List<ContinuousStatus.NodeProblem> nodeProblems(MemberStore member) {
         return Objects.requireNonNullElse(uploads.status(member).nodeProblems(), List.of());
     }
 

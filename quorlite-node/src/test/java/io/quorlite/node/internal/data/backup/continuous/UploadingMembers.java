@@ -3,8 +3,8 @@ package io.quorlite.node.internal.data.backup.continuous;
 import static io.quorlite.datastore.LoopbackCluster.get;
 import static io.quorlite.testing.Polling.await;
 
-import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
+import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.backup.Passphrase;
 import io.quorlite.internal.backup.changes.RecoveryPoint;
 import io.quorlite.internal.storage.sqlite.Throttle;
@@ -80,7 +80,7 @@ final class UploadingMembers implements AutoCloseable {
     }
 
     /** Restores the latest state as a new cluster in {@code data}. Loops that start later continue that history. */
-    Datastore refound(Path data) throws IOException {
+    MemberStore refound(Path data) throws IOException {
         Path file = Files.createTempDirectory(temp, "refound").resolve("backup.db");
         try (BackupTarget target = open()) {
             Recovery recovery = recovery(target);
@@ -88,15 +88,15 @@ final class UploadingMembers implements AutoCloseable {
                     .continues()
                     .text();
         }
-        var unused = Datastore.restore(file, DatastoreConfig.inDirectory(data));
-        return Datastore.open(DatastoreConfig.inDirectory(data));
+        var unused = MemberStore.restore(file, DatastoreConfig.inDirectory(data));
+        return MemberStore.open(DatastoreConfig.inDirectory(data));
     }
 
-    void start(String node, Datastore store) throws IOException {
+    void start(String node, MemberStore store) throws IOException {
         start(node, store, FaultyTarget.Fault.NONE);
     }
 
-    void start(String node, Datastore store, FaultyTarget.Fault fault) throws IOException {
+    void start(String node, MemberStore store, FaultyTarget.Fault fault) throws IOException {
         FaultyTarget target = new FaultyTarget(open());
         target.set(fault);
         ContinuousSettings settings = new ContinuousSettings(
@@ -192,7 +192,7 @@ final class UploadingMembers implements AutoCloseable {
         return millis.addAndGet(by.toMillis());
     }
 
-    ContinuousStatus status(Datastore store) {
+    ContinuousStatus status(MemberStore store) {
         return Objects.requireNonNullElse(
                 ContinuousStatus.of(store.system(), Instant.ofEpochMilli(millis.get())),
                 new ContinuousStatus("", "", null, null, 0, 0, null, 0, null, null, null, null));
@@ -201,7 +201,7 @@ final class UploadingMembers implements AutoCloseable {
     /**
      * Waits until everything that {@code store} has applied can be restored. The newest write must be a write of a key.
      */
-    void awaitUploaded(Datastore store) throws Exception {
+    void awaitUploaded(MemberStore store) throws Exception {
         long revision = get(store.checkLinearizable());
         await("the upload of revision " + revision, () -> {
             ContinuousStatus status = status(store);
@@ -210,13 +210,13 @@ final class UploadingMembers implements AutoCloseable {
     }
 
     /** Returns the index of the newest base backup that the uploader has recorded in the cluster, or 0. */
-    long recordedBaseIndex(Datastore store) {
+    long recordedBaseIndex(MemberStore store) {
         UploadState state = UploadState.of(store.system().get(UploadState.RECORD));
         UploadState.Base base = state == null ? null : state.base();
         return base == null ? 0 : base.index();
     }
 
-    String awaitFailure(Datastore store) {
+    String awaitFailure(MemberStore store) {
         await("a failure", () -> status(store).failure() != null);
         return String.valueOf(status(store).failure());
     }
@@ -253,8 +253,8 @@ final class UploadingMembers implements AutoCloseable {
             Path file = work.resolve("backup.db");
             result = recovery(target).rebuild(point, file);
             DatastoreConfig config = DatastoreConfig.inDirectory(work.resolve("data"));
-            var unusedBackup = Datastore.restore(file, config);
-            try (Datastore restored = Datastore.open(config)) {
+            var unusedBackup = MemberStore.restore(file, config);
+            try (MemberStore restored = MemberStore.open(config)) {
                 return ClientData.of(restored);
             }
         } finally {

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.github.luben.zstd.ZstdInputStream;
 import io.quorlite.backup.Backup;
-import io.quorlite.backup.BackupFile;
 import io.quorlite.backup.DamagedBackupException;
+import io.quorlite.datastore.internal.BackupFile;
 import io.quorlite.internal.backup.BackupFiles;
 import io.quorlite.internal.backup.BackupHeader;
 import io.quorlite.internal.backup.PackedHeader;

@@ -1,9 +1,0 @@
-package io.quorlite.replication;
-
-/**
- * The description of a database snapshot: a consistent copy of the database.
- *
- * @param appliedIndex the index of the last log entry that the snapshot contains
- * @param bytes the snapshot's size
- */
-public record DatabaseCopy(long appliedIndex, long appliedTerm, long bytes) {}
