@@ -1,6 +1,6 @@
 package io.quorlite.datastore;
 
-import io.quorlite.system.ClusterRecords;
+import io.quorlite.members.ClusterRecords;
 import io.quorlite.system.SystemRecord;
 import io.quorlite.system.SystemTxn;
 import java.util.List;

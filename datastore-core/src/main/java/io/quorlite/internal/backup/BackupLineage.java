@@ -1,8 +1,8 @@
 package io.quorlite.internal.backup;
 
 import io.quorlite.backup.Backup;
+import io.quorlite.members.ClusterRecords;
 import io.quorlite.mvcc.Bytes;
-import io.quorlite.system.ClusterRecords;
 import io.quorlite.system.SystemRecord;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;

@@ -2,9 +2,9 @@ package io.quorlite.internal.membership;
 
 import io.quorlite.datastore.internal.replication.Replication;
 import io.quorlite.internal.support.Loggers;
+import io.quorlite.members.ClusterRecords;
 import io.quorlite.members.Release;
 import io.quorlite.replication.Member;
-import io.quorlite.system.ClusterRecords;
 import io.quorlite.system.SystemTxn;
 import java.util.Collections;
 import java.util.Comparator;

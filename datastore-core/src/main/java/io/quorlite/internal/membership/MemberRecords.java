@@ -3,7 +3,7 @@ package io.quorlite.internal.membership;
 import io.quorlite.datastore.internal.Role;
 import io.quorlite.internal.membership.roles.Candidacy.Rank;
 import io.quorlite.internal.membership.roles.MemberAttributes;
-import io.quorlite.system.ClusterRecords;
+import io.quorlite.members.ClusterRecords;
 import io.quorlite.system.SystemRecord;
 import io.quorlite.system.SystemTxn;
 import java.nio.charset.StandardCharsets;

@@ -1,8 +1,8 @@
 package io.quorlite.internal.membership;
 
 import io.quorlite.datastore.internal.VersionView;
+import io.quorlite.members.ClusterRecords;
 import io.quorlite.members.Release;
-import io.quorlite.system.ClusterRecords;
 import java.util.concurrent.CompletableFuture;
 
 /**

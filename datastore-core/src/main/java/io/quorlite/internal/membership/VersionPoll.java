@@ -2,10 +2,10 @@ package io.quorlite.internal.membership;
 
 import io.quorlite.datastore.internal.replication.Replication;
 import io.quorlite.datastore.internal.replication.ReplicationException;
+import io.quorlite.members.ClusterRecords;
 import io.quorlite.members.Release;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.replication.Member;
-import io.quorlite.system.ClusterRecords;
 import io.quorlite.system.SystemRecord;
 import io.quorlite.system.SystemTxn;
 import io.quorlite.system.SystemTxn.Change;

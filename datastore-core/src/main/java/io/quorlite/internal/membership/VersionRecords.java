@@ -1,8 +1,8 @@
 package io.quorlite.internal.membership;
 
+import io.quorlite.members.ClusterRecords;
 import io.quorlite.members.Release;
 import io.quorlite.mvcc.Bytes;
-import io.quorlite.system.ClusterRecords;
 import io.quorlite.system.SystemRecord;
 import io.quorlite.system.SystemTxn;
 import java.nio.charset.StandardCharsets;

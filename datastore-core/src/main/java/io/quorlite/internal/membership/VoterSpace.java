@@ -2,9 +2,9 @@ package io.quorlite.internal.membership;
 
 import io.quorlite.datastore.internal.MemberBelongings;
 import io.quorlite.datastore.internal.replication.Replication;
+import io.quorlite.members.ClusterRecords;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.replication.Member;
-import io.quorlite.system.ClusterRecords;
 import io.quorlite.system.SystemTxn;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

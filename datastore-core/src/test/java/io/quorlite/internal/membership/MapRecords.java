@@ -1,7 +1,7 @@
 package io.quorlite.internal.membership;
 
 import io.quorlite.internal.system.SystemTable;
-import io.quorlite.system.ClusterRecords;
+import io.quorlite.members.ClusterRecords;
 import io.quorlite.system.SystemRecord;
 import io.quorlite.system.SystemTxn;
 import java.util.List;

@@ -24,7 +24,7 @@ import io.quorlite.internal.storage.sqlite.DatabaseSize;
 import io.quorlite.internal.storage.sqlite.InsufficientSpaceException;
 import io.quorlite.internal.storage.sqlite.Throttle;
 import io.quorlite.internal.support.Loggers;
-import io.quorlite.system.ClusterRecords;
+import io.quorlite.members.ClusterRecords;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;

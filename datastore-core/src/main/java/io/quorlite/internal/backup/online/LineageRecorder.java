@@ -2,7 +2,7 @@ package io.quorlite.internal.backup.online;
 
 import io.quorlite.internal.backup.BackupLineage;
 import io.quorlite.internal.support.Loggers;
-import io.quorlite.system.ClusterRecords;
+import io.quorlite.members.ClusterRecords;
 import io.quorlite.system.SystemRecord;
 import io.quorlite.system.SystemTxn;
 import java.security.SecureRandom;

@@ -1,13 +1,12 @@
 package io.quorlite.etcd.internal.auth;
 
 import io.quorlite.datastore.internal.auth.Caller;
-import io.quorlite.etcd.EtcdServer;
 import io.quorlite.server.internal.flow.ClientName;
 import java.security.cert.X509Certificate;
 import java.util.function.Function;
 
 /**
- * The authentication settings of an {@link EtcdServer}, which apply while authentication is enabled. A client
+ * The authentication settings of an etcd server, which apply while authentication is enabled. A client
  * authenticates with a certificate, or exchanges a password for a token.
  *
  * @param tokens the kind of token that is issued after a password login

@@ -29,6 +29,9 @@ class ApiChangesTest {
     private static final String INCOMPATIBLE = "//*[compatibilityChanges/compatibilityChange"
             + "[@binaryCompatible='false' or @sourceCompatible='false']]";
 
+    private static final String AFFECTS_TYPE = "ancestor::class[@changeStatus='REMOVED']"
+            + " or not(compatibilityChanges/compatibilityChange[not(@type='METHOD_NOW_ABSTRACT')])";
+
     /** Matches the upgrade steps, which open the changelog's unreleased section. */
     private static final Pattern STEPS =
             Pattern.compile("(?s)\n## Unreleased[^\n]*\n+### When upgrading\n(.*?)(?:\n##|\\z)");
@@ -88,9 +91,15 @@ class ApiChangesTest {
         return names;
     }
 
-    /** Returns the name that a change affects. A new abstract method affects its type, whose subclasses lack it. */
+    /**
+     * Returns the name that a change affects. A method that is new or now abstract affects its type, whose subclasses
+     * lack it. The members of a removed type need no step of their own.
+     */
     private static String nameOf(Node changed, XPath xpath) throws XPathExpressionException {
         String type = ShownNames.nameOf(xpath.evaluate("ancestor-or-self::class/@fullyQualifiedName", changed));
+        if (xpath.evaluateExpression(AFFECTS_TYPE, changed, Boolean.class)) {
+            return type;
+        }
         if (changed.getNodeName().equals("constructor")) {
             return "new " + type;
         }

@@ -1,5 +1,7 @@
-package io.quorlite.system;
+package io.quorlite.members;
 
+import io.quorlite.system.SystemRecord;
+import io.quorlite.system.SystemTxn;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
