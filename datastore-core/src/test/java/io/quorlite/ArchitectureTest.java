@@ -187,7 +187,7 @@ class ArchitectureTest {
 
     /** Locks and elections are a client of the store, as they are in etcd. */
     @ArchTest
-    static final ArchRule locksUseOnlyTheApi = noClasses()
+    static final ArchRule locksAreAClientOfTheStore = noClasses()
             .that()
             .resideInAPackage("io.quorlite.locks..")
             .should()

@@ -6,8 +6,8 @@ import java.security.cert.X509Certificate;
 import java.util.function.Function;
 
 /**
- * The authentication settings of an etcd server, which apply while authentication is enabled. A client
- * authenticates with a certificate, or exchanges a password for a token.
+ * The authentication settings of an etcd server, which apply while authentication is enabled. A client authenticates
+ * with a certificate, or exchanges a password for a token.
  *
  * @param tokens the kind of token that is issued after a password login
  * @param bcryptCost the bcrypt cost factor, 4 to 31, like etcd's {@code --bcrypt-cost}; each step doubles the work to
