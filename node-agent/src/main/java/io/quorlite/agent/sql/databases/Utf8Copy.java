@@ -27,6 +27,8 @@ record Utf8Copy(Connection from, Connection to) {
             for (SourceTable table : tables) {
                 if (table.name().equals("sqlite_stat1")) {
                     target.execute("ANALYZE sqlite_schema"); // creates the table
+                } else if (table.name().equals("sqlite_sequence") && !hasSequences(target)) {
+                    continue; // SQLite keeps the table after the last table with AUTOINCREMENT is dropped
                 }
                 target.execute("DELETE FROM " + Names.quoted(table.name()));
                 copyRows(table.select(), table.insertRow());
@@ -43,6 +45,12 @@ record Utf8Copy(Connection from, Connection to) {
                     "INSERT INTO sqlite_schema VALUES (?, ?, ?, ?, ?)");
             target.execute("COMMIT");
             target.execute("PRAGMA writable_schema = RESET");
+        }
+    }
+
+    private static boolean hasSequences(Statement target) throws SQLException {
+        try (ResultSet table = target.executeQuery("SELECT 1 FROM sqlite_schema WHERE name = 'sqlite_sequence'")) {
+            return table.next();
         }
     }
 

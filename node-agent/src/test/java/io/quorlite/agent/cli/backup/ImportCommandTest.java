@@ -113,17 +113,15 @@ class ImportCommandTest {
         assertThat(rows()).isOne();
     }
 
-    /** A UTF-16 file is imported row by row, so its import can fail halfway. */
     @Test
-    void failedImportKeepsCopiedRowsAndSuggestsDrop() throws Exception {
+    void utf16FileMayHaveARowThatIsLargerThanARequest() throws Exception {
         Path file = folder.resolve("a.db");
         run(
                 DriverManager.getConnection("jdbc:sqlite:" + file),
                 "PRAGMA encoding = 'UTF-16'; CREATE TABLE t(a); INSERT INTO t VALUES (1); CREATE TABLE u(a); INSERT INTO u VALUES (zeroblob(8100000))");
 
-        assertThat(load(file)).isEqualTo(2);
+        assertThat(load(file)).isZero();
 
-        assertThat(err.toString()).contains("Row 1 of table u", "may be empty or incomplete", "sql drop app");
         assertThat(rows()).isOne();
     }
 }

@@ -198,6 +198,19 @@ class TransferTest {
         assertThat(value("PRAGMA quorlite_date_class")).isEqualTo("none");
     }
 
+    @Test
+    void importsUtf16FileWhoseLastAutoincrementTableWasDropped() throws Exception {
+        write("""
+                PRAGMA encoding = 'UTF-16';
+                CREATE TABLE old(id INTEGER PRIMARY KEY AUTOINCREMENT);
+                DROP TABLE old;
+                CREATE TABLE t AS SELECT 7 AS n""");
+
+        importFile();
+
+        assertThat(value("SELECT n FROM t")).isEqualTo("7");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16"})
     @Full
