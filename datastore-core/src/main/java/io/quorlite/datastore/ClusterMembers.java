@@ -15,8 +15,8 @@ import java.util.concurrent.CompletableFuture;
  * {@link DatastoreException.Kind#MEMBERSHIP} and has no effect. After any other failure, read the membership again to
  * find out whether the change took effect.
  *
- * <p>The <em>leader preference</em> consists of the arbiters and the leader domain. It is stored in the cluster, can be
- * changed on any member.
+ * <p>The <em>leader preference</em> consists of the arbiters and the leader domain. It is stored in the cluster, and
+ * can be changed on any member.
  *
  * <p>Thread-safe; no method blocks.
  */
@@ -75,8 +75,8 @@ public interface ClusterMembers {
      * Removes a member permanently; its id is never reused. Succeeds if the member is already removed. The leader
      * cannot be removed: transfer leadership first.
      *
-     * <p>The cluster metadata about the member (see {@link #clearWithMember}) is deleted before the future completes.
-     * If the leader fails first, the next leader deletes it.
+     * <p>The cluster metadata about the member is deleted before the future completes. If the leader fails first, the
+     * next leader deletes it.
      */
     CompletableFuture<Void> remove(long memberId);
 }

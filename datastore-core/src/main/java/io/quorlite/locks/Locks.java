@@ -40,7 +40,11 @@ public final class Locks {
         this.store = store;
     }
 
-    /** Returns the locks and elections of {@code store}, accessed as the embedding application. */
+    /**
+     * Returns the locks and elections of {@code store}, accessed as the embedding application.
+     *
+     * @throws IllegalArgumentException if {@link Datastore#open} did not return {@code store}, as for a proxy or a mock
+     */
     public static Locks of(Datastore store) {
         MemberStore member = MemberStore.of(store);
         return new Locks(member.direct().client(Caller.HOST), member.client(Caller.HOST));

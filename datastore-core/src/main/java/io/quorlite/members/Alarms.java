@@ -23,9 +23,7 @@ public interface Alarms {
      */
     boolean isRaised(Type type);
 
-    /**
-     * Raises an alarm. Completes with false, and does nothing, if {@link #RAISED_MAX} other alarms are already raised.
-     */
+    /** Raises an alarm. Completes with false, and does nothing, if 100 other alarms are already raised. */
     CompletableFuture<Boolean> raise(Alarm alarm);
 
     /**

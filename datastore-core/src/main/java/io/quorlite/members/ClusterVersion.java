@@ -5,11 +5,8 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * The cluster version: the release whose commands all members are guaranteed to support. A later release's commands
- * must not enter the Raft log until the upgrade to that release is finalized. {@code VersionKeeper} stores the version
- * in a system record; it is never below {@link Release#FLOOR}.
- *
- * <p>Check {@link #isAtLeast} before each command that an older member would not understand. The check only reads a
- * field, and its result never changes from true to false.
+ * must not enter the Raft log until the upgrade to that release is finalized. The version is never below
+ * {@link Release#FLOOR}, and never decreases.
  *
  * <p>Thread-safe; no method blocks.
  */

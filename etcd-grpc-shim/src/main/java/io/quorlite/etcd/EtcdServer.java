@@ -25,6 +25,7 @@ public final class EtcdServer implements AutoCloseable {
      * @param store the store to serve, which the caller still has to close
      * @param config the server's settings
      * @throws IOException if an address cannot be bound; the message names the address
+     * @throws IllegalArgumentException if {@link Datastore#open} did not return {@code store}, as for a proxy or a mock
      */
     public static EtcdServer start(Datastore store, EtcdServerConfig config) throws IOException {
         return new EtcdServer(RunningServer.start(MemberStore.of(store), config));

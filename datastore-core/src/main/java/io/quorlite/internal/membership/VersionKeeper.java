@@ -17,7 +17,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Publishes this member's release and maintains the cluster version. It sets a new cluster's initial version, and
@@ -40,11 +42,13 @@ public final class VersionKeeper implements MemberBelongings {
     private final BooleanSupplier founding;
     private final BooleanSupplier corrupt;
     private final Runnable versionListener;
+    private final Supplier<CompletableFuture<Void>> probePeers;
     private final VersionPoll versionPoll;
     private final InitialVersion initialVersion;
     private final AtomicBoolean publishing = new AtomicBoolean();
     private volatile boolean changed = true;
     private volatile boolean hasData;
+    private @Nullable CompletableFuture<Void> probe; // used only by the ticking thread
     private int ticksToSkip; // used only by the ticking thread
 
     /**
@@ -55,6 +59,8 @@ public final class VersionKeeper implements MemberBelongings {
      * @param hadData whether this member had applied an entry when it started
      * @param corrupt whether this member cannot read the stored version
      * @param versionListener runs repeatedly after the cluster has stored a version of at least {@link Release#FLOOR}
+     * @param probePeers completes if no peer runs an older release, and otherwise stops this member. A joining member
+     *     needs it, because that member learns the cluster version only when it has caught up.
      * @param random generates {@link VersionPoll} request numbers that differ from those of other members
      */
     public VersionKeeper(
@@ -65,6 +71,7 @@ public final class VersionKeeper implements MemberBelongings {
             BooleanSupplier corrupt,
             boolean hadData,
             Runnable versionListener,
+            Supplier<CompletableFuture<Void>> probePeers,
             LongSupplier random,
             LongSupplier nanoClock) {
         this.replication = replication;
@@ -74,6 +81,7 @@ public final class VersionKeeper implements MemberBelongings {
         this.corrupt = corrupt;
         this.hasData = hadData;
         this.versionListener = versionListener;
+        this.probePeers = probePeers;
         this.versionPoll = new VersionPoll(replication, records, version, random, nanoClock);
         this.initialVersion = new InitialVersion(replication, records, version, nanoClock);
     }
@@ -144,8 +152,13 @@ public final class VersionKeeper implements MemberBelongings {
         boolean forming = founding.getAsBoolean() && !corrupt.getAsBoolean();
         if (version.reachesFloor()) {
             reportVersion();
-        } else if (isBelowFloor() && status.isLeader()) {
-            initialVersion.store(Release.FLOOR);
+        } else if (isBelowFloor()) {
+            if (probe == null) {
+                probe = probePeers.get();
+            }
+            if (status.isLeader() && probe.isDone() && !probe.isCompletedExceptionally()) {
+                initialVersion.store(Release.FLOOR);
+            }
         } else if (forming && (status.isLeader() || version.isSoleFounder())) {
             initialVersion.poll();
         } else if (!hasData && version.exists()) {

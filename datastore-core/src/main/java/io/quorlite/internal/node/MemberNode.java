@@ -51,6 +51,7 @@ import io.quorlite.members.VersionSkewException;
 import io.quorlite.replication.DiskFullException;
 import io.quorlite.replication.RemovedFromClusterException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -166,6 +167,7 @@ public final class MemberNode implements AutoCloseable {
                 state::isCorrupt,
                 state.position().appliedIndex() > 0,
                 directory::clusterVersionSet,
+                () -> CompletableFuture.runAsync(() -> stopBesideOlderPeers(replication), threads.maintenance()),
                 environment.random(),
                 nanoClock);
         this.tokens = new AuthTokens(nanoClock);
@@ -319,6 +321,15 @@ public final class MemberNode implements AutoCloseable {
 
     private void readFailed(Throwable thrown) {
         integrity.readFailed(thrown);
+    }
+
+    private void stopBesideOlderPeers(Replication replication) {
+        try {
+            replication.requireNoOlderPeers(replication.members());
+        } catch (VersionSkewException e) {
+            failure.stop(e);
+            throw new UncheckedIOException(e);
+        }
     }
 
     /**

@@ -31,6 +31,7 @@ import io.quorlite.internal.raft.transport.OlderPeers;
 import io.quorlite.internal.raft.transport.PeerTransport;
 import io.quorlite.internal.raft.transport.PeerTransportConfig;
 import io.quorlite.internal.storage.files.DurableFile;
+import io.quorlite.members.VersionSkewException;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.MemberProgress;
 import io.quorlite.replication.PeerAddress;
@@ -88,6 +89,7 @@ public final class RaftReplication implements Replication {
     private final PeerTransportConfig transportConfig;
     private final RaftEnvironment environment;
     private volatile BooleanSupplier rejectsOlderPeers = () -> false;
+    private volatile boolean probedPeers;
     private final CommittedLog committed = new CommittedLog();
     private final StatusExchange statuses = new StatusExchange();
     private volatile Supplier<Candidacy> candidacy = () -> Candidacy.NONE;
@@ -156,6 +158,18 @@ public final class RaftReplication implements Replication {
     }
 
     @Override
+    public void requireNoOlderPeers(List<Member> members) throws VersionSkewException {
+        if (config.networked() && !probedPeers) {
+            OlderPeers.requireNone(
+                    transportConfig,
+                    members.stream()
+                            .filter(peer -> peer.id() != config.self().id())
+                            .toList());
+            probedPeers = true;
+        }
+    }
+
+    @Override
     public synchronized void start(Replica replica) throws IOException {
         if (member != null || closed) {
             throw new IllegalStateException("Raft replication has already been started or closed");
@@ -164,12 +178,9 @@ public final class RaftReplication implements Replication {
         PeerRuns.requireNoDuplicate(config.directory(), config.self().name());
         if (config.networked() && rejectsOlderPeers.getAsBoolean()) {
             MemberRegistry registry = openRegistry(new AddressBook());
-            OlderPeers.requireNone(
-                    transportConfig,
-                    registry.remaining().stream()
-                            .filter(id -> id != config.self().id())
-                            .map(id -> registry.member(id, false))
-                            .toList());
+            requireNoOlderPeers(registry.remaining().stream()
+                    .map(id -> registry.member(id, false))
+                    .toList());
         }
         prepareDirectories();
         member = begin(replica);

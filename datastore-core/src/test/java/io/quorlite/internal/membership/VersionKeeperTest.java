@@ -16,7 +16,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -37,6 +39,7 @@ class VersionKeeperTest {
     private final MapRecords records = new MapRecords();
     private final TreeMap<Long, MemoryReplication> running = new TreeMap<>();
     private final TreeMap<Long, VersionKeeper> keepers = new TreeMap<>();
+    private final Map<Long, CompletableFuture<Void>> probes = new HashMap<>();
     private final TreeMap<Long, VersionView> versions = new TreeMap<>();
     private final Set<Long> founding = new TreeSet<>();
     private long nowMillis;
@@ -63,6 +66,7 @@ class VersionKeeperTest {
                         () -> false,
                         hasData,
                         () -> founding.remove(id),
+                        () -> probes.computeIfAbsent(id, unused -> CompletableFuture.completedFuture(null)),
                         () -> ++drawn,
                         () -> TimeUnit.MILLISECONDS.toNanos(nowMillis)));
         return version;
@@ -174,6 +178,19 @@ class VersionKeeperTest {
 
         assertThat(VersionRecords.read(records)).contains(Release.FLOOR);
         assertThat(keeper(2).isBelowFloor()).isFalse();
+    }
+
+    @Test
+    void joiningMemberProbesItsPeersAndNeverRaisesTheVersionBesideOlderOnes() {
+        records.commit(SystemTxn.put("version/cluster", Bytes.utf8("0.5"))).join();
+        hasData = false;
+        probes.put(1L, CompletableFuture.failedFuture(new VersionSkewException("an older release runs on n3")));
+        start(1);
+        start(2);
+        pass(Duration.ofSeconds(2));
+
+        assertThat(probes).as("the follower has probed too").containsKey(2L);
+        assertThat(VersionRecords.read(records)).contains(new Release(0, 5));
     }
 
     @Test

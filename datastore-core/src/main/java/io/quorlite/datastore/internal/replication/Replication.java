@@ -1,6 +1,7 @@
 package io.quorlite.datastore.internal.replication;
 
 import io.quorlite.internal.membership.roles.Candidacy;
+import io.quorlite.members.VersionSkewException;
 import io.quorlite.replication.CorruptLogException;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.MemberProgress;
@@ -228,4 +229,7 @@ public interface Replication extends AutoCloseable {
      * Call it before {@link #start}. The condition must not block.
      */
     default void rejectOlderPeersWhile(BooleanSupplier condition) {}
+
+    /** Throws if a reachable peer runs an older release. Blocks, unless an earlier call or the start has found none. */
+    default void requireNoOlderPeers(List<Member> members) throws VersionSkewException {}
 }

@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 
 /**
  * Proposes clients' commands to the Raft log. A command is wrapped with the caller's identity if authentication is
- * enabled, or if the caller is a named user . Thread-safe; does not block.
+ * enabled, or if the caller is a named user. Thread-safe; does not block.
  */
 public final class AuthenticatedProposer {
     private final Proposer proposer;

@@ -12,7 +12,7 @@ import java.nio.ByteBuffer;
  * </pre>
  *
  * @param term the term of the only leader that may run the message, which must then log receipts; 0 if the message
- *     starts no call, and before cluster version 0.6
+ *     starts no call
  */
 @SuppressWarnings("ArrayRecordComponent") // the array is never shared, and instances are never compared
 public record ForwardedSqlRequest(long memberId, long term, byte[] message) {

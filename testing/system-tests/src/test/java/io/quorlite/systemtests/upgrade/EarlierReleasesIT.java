@@ -146,15 +146,17 @@ class EarlierReleasesIT {
         }
     }
 
-    @Test
-    void commandsRefuseToMixThisBuildWithRunningRelease02() throws Exception {
-        FormerBuild former = FormerBuild.of(STATEMENT_REPLICATION);
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void commandsRefuseToMixThisBuildWithARunningOlderRelease(int minor) throws Exception {
+        FormerBuild former = FormerBuild.of(new Release(0, minor));
         try (AgentCluster cluster = AgentCluster.create()) {
             AgentNode older = cluster.node(1);
             AgentNode joining = cluster.node(2);
             former.form(List.of(older));
 
-            assertThat(older.exits(VERSION_SKEW, "upgrade", "run").err()).contains("upgrade to version 0.3 first");
+            assertThat(older.exits(VERSION_SKEW, "upgrade", "run").err())
+                    .contains("upgrade to version 0." + (minor + 1) + " first");
             joining.exits(VERSION_SKEW, joining.joining(older.token()));
 
             assertThat(older.runs(former.launcher())).isTrue();

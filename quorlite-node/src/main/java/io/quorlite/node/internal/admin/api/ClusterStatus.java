@@ -181,8 +181,8 @@ public record ClusterStatus(
         public static final String CONTINUOUS_FORK = "W-CONTINUOUS-FORK";
     }
 
-    /** Returns the cluster version. */
+    /** Returns the cluster version. Only the first release reports none. */
     public Release clusterRelease() {
-        return Optional.ofNullable(clusterVersion).flatMap(Release::of).orElse(Release.FLOOR);
+        return Optional.ofNullable(clusterVersion).flatMap(Release::of).orElse(new Release(0, 1));
     }
 }
