@@ -1,5 +1,8 @@
 package io.quorlite.datastore;
 
+import java.sql.ResultSet;
+import java.sql.Statement;
+import java.sql.Connection;
 import static io.quorlite.datastore.LoopbackCluster.get;
 import static io.quorlite.datastore.LoopbackCluster.put;
 import static io.quorlite.testing.Polling.await;
@@ -86,12 +89,18 @@ class ClusterVersionTest {
 
     @Test
     @Full
-    void quorumOfInitialMembersServesSql() throws Exception {
+    void quorumOfInitialMembersServesSqlWithTheCurrentFormOfDatesAtOnce() throws Exception {
         try (LoopbackCluster cluster = new LoopbackCluster(temp, settings -> {})) {
             MemberStore first = cluster.start(0);
             cluster.start(1);
-            await("the cluster's version", () -> first.version().isAtLeast(0, Release.THIS.minor()));
-            first.databases().dataSource("app").getConnection().close();
+            // The leader waits a second for the third member before it stores the version.
+            try (Connection connection = first.databases().dataSource("app").getConnection();
+                    Statement statement = connection.createStatement()) {
+                statement.execute("CREATE TABLE t(at TIMESTAMP)");
+                ResultSet form = statement.executeQuery("PRAGMA quorlite_date_class");
+                assertThat(form.next()).isTrue();
+                assertThat(form.getString(1)).isEqualTo("utc");
+            }
 
             MemberStore late = cluster.start(2);
             await("the late founder's version", () -> late.version().isAtLeast(0, Release.THIS.minor()));

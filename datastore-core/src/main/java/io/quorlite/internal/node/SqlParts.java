@@ -95,7 +95,7 @@ public record SqlParts(
         health.sqlSpace().measureWith(all.quota()::usedBytes);
         SqlExports exports = new SqlExports(health.sqlSpace().ledger(), directory.staging(), environment.nanoClock());
         DatabaseCatalog catalog = new DatabaseCatalog(
-                records, new SerialChanges("SQL databases", timeoutNanos, environment.nanoClock()), all);
+                records, version, new SerialChanges("SQL databases", timeoutNanos, environment.nanoClock()), all);
         WriteDrain drain = new WriteDrain(timeoutNanos, environment.nanoClock());
         DatabaseSessions sessions = new DatabaseSessions(
                 config.name(),

@@ -1,5 +1,7 @@
 package io.quorlite.internal.sql.routing;
 
+import io.quorlite.internal.membership.Feature;
+import io.quorlite.datastore.internal.VersionView;
 import io.quorlite.datastore.DatabaseStatus;
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.datastore.DatastoreException.Kind;
@@ -40,11 +42,13 @@ public final class DatabaseCatalog {
     public static final int COUNT_MAX = 1_000;
 
     private final SystemRecords records;
+    private final VersionView version;
     private final SerialChanges changes;
     private final SqlDatabases open;
 
     /** @param open this member's replicas of the databases */
-    public DatabaseCatalog(SystemRecords records, SerialChanges changes, SqlDatabases open) {
+    public DatabaseCatalog(SystemRecords records, VersionView version, SerialChanges changes, SqlDatabases open) {
+        this.version = version;
         this.records = records;
         this.changes = changes;
         this.open = open;
@@ -126,7 +130,9 @@ public final class DatabaseCatalog {
     }
 
     private CompletableFuture<Void> change(Supplier<CompletableFuture<Boolean>> attempt) {
-        return ExceptionMapper.translated(changes.submit(attempt));
+        // Wait for a new cluster's initial version, because it decides whether the first write records the form of dates.
+        return ExceptionMapper.translated(
+                Feature.DATE_CLASS.check(version).thenCompose(unused -> changes.submit(attempt)));
     }
 
     /** Tries once to create the database. Completes with false if that conflicted with another member's change. */
