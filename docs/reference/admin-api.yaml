@@ -2896,7 +2896,7 @@ components:
     RestorePlan:
       description: A preview of a restore.
       type: object
-      required: [revision, currentRevision, currentKeys, sameCluster, silent, obstacles]
+      required: [revision, currentRevision, currentKeys, sameCluster, silent, obstacles, current]
       properties:
         revision:
           $ref: '#/components/schemas/Int64'
@@ -2909,7 +2909,7 @@ components:
         silent:
           type: array
           items: {type: string}
-          description: The members that are unreachable or do not support an online restore.
+          description: The members that are unreachable.
         obstacles:
           type: array
           items: {type: string}

@@ -141,7 +141,7 @@ class ClusterRestoreTest {
 
         assertThatThrownBy(() -> asked.restoreCluster(file, false, bytes -> {}))
                 .isInstanceOf(DatastoreException.class)
-                .hasMessageContaining("no response from n" + away + ", which may be down")
+                .hasMessageContaining("no response from n" + away)
                 .hasMessageContaining("nothing was changed");
         assertThat(keys(asked)).hasSize(2);
         asked.restoreCluster(file, true, bytes -> {});

@@ -50,7 +50,7 @@ class NodesOfReleasesTest {
 
         try (QuorliteNode first = node("n1").start()) {
             assertData(first);
-            assertThat(first.store().version().current()).hasToString(release);
+            assertThat(first.store().version().current()).isEqualTo(Release.FLOOR);
             Polling.await(
                     "the renewal of the fixture's certificate, if it has expired",
                     () -> Pem.certificates(Files.readString(folder.resolve("n1/pki/node.crt")))

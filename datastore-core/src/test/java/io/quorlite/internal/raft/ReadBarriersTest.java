@@ -58,7 +58,7 @@ class ReadBarriersTest {
     }
 
     @Test
-    void followerSendsItsDurableTermOnlyToLeaderThatAcceptsProof() {
+    void followerSendsItsDurableTermAsProof() {
         AtomicLong durableTerm = new AtomicLong(5);
         try (RecordingTransport transport = new RecordingTransport()) {
             LeaderRounds rounds = new LeaderRounds(engine, leadership, () -> false, timer, TIMEOUT);
@@ -66,22 +66,13 @@ class ReadBarriersTest {
                     new ReadBarriers(rounds, engine.pairs(), leadership, durableTerm::get, history, transport, TIMEOUT);
             leadership.following(2, 5);
 
-            transport.response = PeerResponse.done(42); // as release 0.3 responds
-            assertThat(barriers.barrier()).isCompletedWithValue(42L);
             transport.response = PeerResponse.done(new byte[] {0, 0, 0, 0, 0, 0, 0, 43, 1});
             assertThat(barriers.barrier()).isCompletedWithValue(43L);
-            assertThat(transport.request).containsExactly(5);
-
-            assertThat(barriers.barrier()).isCompleted();
             assertThat(transport.request).containsExactly(5, 5);
 
             durableTerm.set(6); // the member has voted, and its apply thread has not noticed yet
             assertThat(barriers.barrier()).isCompleted();
             assertThat(transport.request).containsExactly(5, 6);
-
-            leadership.following(3, 6); // the new leader may run release 0.3
-            assertThat(barriers.barrier()).isCompleted();
-            assertThat(transport.request).containsExactly(6);
         }
     }
 

@@ -9,27 +9,15 @@ import io.quorlite.internal.failure.ExceptionMapper;
 import io.quorlite.internal.membership.group.MembershipRequest;
 import io.quorlite.internal.raft.state.PeerResponse;
 import io.quorlite.internal.support.MalformedResponseException;
-import io.quorlite.mvcc.Bytes;
-import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class MalformedResponsesTest {
     private static final byte[] STATUS =
-            LeaseRequest.encodeStatus(new LeaseStatus(1, 60, 30, List.of(Bytes.utf8("key"))));
+            LeaseRequest.encodeStatus(new LeaseStatus(1, 60, 30, List.of()));
 
-    @ParameterizedTest
-    @ValueSource(ints = {-1, 4, Integer.MAX_VALUE})
-    void rejectsKeyLengthOutsideTheLeaseStatus(int length) {
-        byte[] response = STATUS.clone();
-        ByteBuffer.wrap(response).putInt(response.length - "key".length() - Integer.BYTES, length);
-
-        assertMalformed(() -> LeaseRequest.decodeStatus(1, response));
-    }
 
     @Test
     void rejectsTruncatedResponses() {

@@ -147,12 +147,12 @@ class PeerHandshakeTest {
             try (Socket accepted = server.accept()) {
                 send(accepted, old);
                 Polling.await(
-                        "the reason", () -> !log.containing("runs release 0.3").isEmpty());
+                        "the reason", () -> !log.containing("an older release runs on").isEmpty());
             }
         }
         try (Socket socket = connectTo(two)) {
             send(socket, old);
-            assertThat(socket.getInputStream().readAllBytes()).asString(UTF_8).contains("runs release 0.3");
+            assertThat(socket.getInputStream().readAllBytes()).asString(UTF_8).contains("an older release runs on");
         }
     }
 

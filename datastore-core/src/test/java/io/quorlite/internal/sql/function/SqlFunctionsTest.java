@@ -165,9 +165,9 @@ class SqlFunctionsTest {
         assertSame("datetime('2024-01-01', 'localtime') || datetime('2024-01-01', 'utc')");
         circumstances.setForWrite(NOW, new SeededRandom(7), 0, true);
         assertThatThrownBy(() -> ask("datetime('now', 'localtime')"))
-                .hasMessageContaining("the 'localtime' modifier is not supported in a write statement until");
+                .hasMessageContaining("the 'localtime' modifier is not supported in a replicated statement");
         assertThatThrownBy(() -> ask("datetime('2024-01-01', 'UTC')"))
-                .hasMessageContaining("the 'utc' modifier is not supported in a write statement until");
+                .hasMessageContaining("the 'utc' modifier is not supported in a replicated statement");
     }
 
     @Test

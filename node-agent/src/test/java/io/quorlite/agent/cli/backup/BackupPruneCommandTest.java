@@ -1,5 +1,6 @@
 package io.quorlite.agent.cli.backup;
 
+import io.quorlite.datastore.ReadLevel;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.agent.cli.CommandLines;
@@ -210,8 +211,8 @@ class BackupPruneCommandTest {
             int survivor = cluster.leader();
             cluster.stop((survivor + 1) % LoopbackCluster.SIZE);
             cluster.stop((survivor + 2) % LoopbackCluster.SIZE);
-            cluster.member(survivor).backup(backups.resolve("1.db"));
-            cluster.member(survivor).backup(backups.resolve("2.db"));
+            cluster.member(survivor).backup(backups.resolve("1.db"), Set.of(), ReadLevel.SERIALIZABLE);
+            cluster.member(survivor).backup(backups.resolve("2.db"), Set.of(), ReadLevel.SERIALIZABLE);
         }
 
         assertThat(run("backup", "prune", "--keep", "1", "--all", backups.toString()))

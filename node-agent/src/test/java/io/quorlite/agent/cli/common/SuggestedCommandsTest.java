@@ -49,12 +49,6 @@ class SuggestedCommandsTest {
                 .isEqualTo("There is no leader; see: node-agent status --data-dir /d");
     }
 
-    @Test
-    void leavesCommandForEachNodeFromRelease02Unchanged() {
-        String text = "On each node: node-agent config set storage.sqlQuotaBytes=SIZE";
-
-        assertThat(named(text)).isEqualTo(text);
-    }
 
     @ParameterizedTest
     @ValueSource(strings = {"sql token list", "events clean", "kv list", "monitoring export"})

@@ -43,8 +43,8 @@ class UpgradeStatusTest {
 
     @Test
     void suggestsNextCommand() {
-        assertThat(UpgradeStatus.of(cluster(null, OLD, OLD, OLD), OLD).state()).isEqualTo(UpgradeStatus.State.DONE);
-        assertThat(UpgradeStatus.of(cluster(null, OLD, OLD, OLD), NEW).next()).isEqualTo("upgrade check");
+        assertThat(UpgradeStatus.of(cluster("0.6", OLD, OLD, OLD), OLD).state()).isEqualTo(UpgradeStatus.State.DONE);
+        assertThat(UpgradeStatus.of(cluster("0.6", OLD, OLD, OLD), NEW).next()).isEqualTo("upgrade check");
         UpgradeStatus half = UpgradeStatus.of(cluster("0.6", NEW, OLD, OLD), NEW);
         assertThat(half.next()).isEqualTo("upgrade run");
         assertThat(half.text()).startsWith("Still to be upgraded: n2, n3.");
@@ -68,7 +68,7 @@ class UpgradeStatusTest {
 
     @Test
     void waitsForJoiningLaggingOrUnreachableMember() {
-        ClusterStatus well = cluster(null, OLD, OLD);
+        ClusterStatus well = cluster("0.6", OLD, OLD);
         assertThat(Readiness.obstacle(well, peer -> false)).isEmpty();
         assertThat(Readiness.obstacle(
                         changed(well, "\"n2\",\"role\":\"voter\"", "\"n2\",\"role\":\"joining\""), peer -> true))
@@ -93,8 +93,11 @@ class UpgradeStatusTest {
 
     @Test
     void checkReportsUpgradeObstacles() {
-        ClusterStatus old = cluster(null, OLD, OLD, OLD);
+        ClusterStatus old = cluster("0.6", OLD, OLD, OLD);
         assertThat(verdicts(old, NEW, 1L << 40)).isEqualTo("settings");
+        assertThat(verdicts(cluster(null, "0.1.0"), NEW, 1L << 40))
+                .as("release 0.1 reports no cluster version")
+                .startsWith("versions");
         assertThat(verdicts(old, "0.8.0", 1L << 29)).isEqualTo("versions, room, settings");
         ClusterStatus without = changed(
                 cluster("0.7", NEW), "\"members\"", "\"backup\":" + Json.write(BackupStatus.NONE) + ",\"members\"");

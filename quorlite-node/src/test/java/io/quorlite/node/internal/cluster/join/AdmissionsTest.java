@@ -79,17 +79,6 @@ class AdmissionsTest {
                 .isTrue();
     }
 
-    @Test
-    void rejectsArbiterBeforeUpgradeIsFinalized() {
-        JoiningNode n2 = cluster.joiningNode("n2", "10.0.0.12:2380");
-        n2.arbiter = true;
-        cluster.version("0.3");
-
-        refused(
-                () -> n2.join(cluster.token()),
-                ExitCode.VERSION_SKEW,
-                "An arbiter needs cluster version 0.4, but the cluster has 0.3");
-    }
 
     @Test
     void tokenSetsRequestedRoleOfJoiningNode() {
