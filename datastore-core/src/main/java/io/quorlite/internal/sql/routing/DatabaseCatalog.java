@@ -1,15 +1,15 @@
 package io.quorlite.internal.sql.routing;
 
-import io.quorlite.internal.membership.Feature;
-import io.quorlite.datastore.internal.VersionView;
 import io.quorlite.datastore.DatabaseStatus;
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.datastore.DatastoreException.Kind;
 import io.quorlite.datastore.SystemRecords;
+import io.quorlite.datastore.internal.VersionView;
 import io.quorlite.datastore.internal.auth.AuthState;
 import io.quorlite.internal.auth.AuthRecords;
 import io.quorlite.internal.concurrent.SerialChanges;
 import io.quorlite.internal.failure.ExceptionMapper;
+import io.quorlite.internal.membership.Feature;
 import io.quorlite.internal.sql.common.WriteRejection;
 import io.quorlite.internal.sql.statement.SqlQuota;
 import io.quorlite.internal.sql.storage.SqlDatabase;
@@ -130,7 +130,8 @@ public final class DatabaseCatalog {
     }
 
     private CompletableFuture<Void> change(Supplier<CompletableFuture<Boolean>> attempt) {
-        // Wait for a new cluster's initial version, because it decides whether the first write records the form of dates.
+        // Wait for a new cluster's initial version, because it decides whether the first write records the form of
+        // dates.
         return ExceptionMapper.translated(
                 Feature.DATE_CLASS.check(version).thenCompose(unused -> changes.submit(attempt)));
     }

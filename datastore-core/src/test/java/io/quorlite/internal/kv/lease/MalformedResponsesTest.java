@@ -15,9 +15,7 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
 class MalformedResponsesTest {
-    private static final byte[] STATUS =
-            LeaseRequest.encodeStatus(new LeaseStatus(1, 60, 30, List.of()));
-
+    private static final byte[] STATUS = LeaseRequest.encodeStatus(new LeaseStatus(1, 60, 30, List.of()));
 
     @Test
     void rejectsTruncatedResponses() {

@@ -147,7 +147,8 @@ class PeerHandshakeTest {
             try (Socket accepted = server.accept()) {
                 send(accepted, old);
                 Polling.await(
-                        "the reason", () -> !log.containing("an older release runs on").isEmpty());
+                        "the reason",
+                        () -> !log.containing("an older release runs on").isEmpty());
             }
         }
         try (Socket socket = connectTo(two)) {

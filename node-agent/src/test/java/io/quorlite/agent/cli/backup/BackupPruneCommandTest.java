@@ -1,12 +1,12 @@
 package io.quorlite.agent.cli.backup;
 
-import io.quorlite.datastore.ReadLevel;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.agent.cli.CommandLines;
 import io.quorlite.agent.data.backup.BackupPruning;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.LoopbackCluster;
+import io.quorlite.datastore.ReadLevel;
 import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.backup.Passphrase;
 import io.quorlite.internal.migration.backup.TestEncryption;

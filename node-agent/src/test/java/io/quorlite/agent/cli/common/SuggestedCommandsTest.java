@@ -49,7 +49,6 @@ class SuggestedCommandsTest {
                 .isEqualTo("There is no leader; see: node-agent status --data-dir /d");
     }
 
-
     @ParameterizedTest
     @ValueSource(strings = {"sql token list", "events clean", "kv list", "monitoring export"})
     void addsOptionsAfterTheSubcommand(String command) {

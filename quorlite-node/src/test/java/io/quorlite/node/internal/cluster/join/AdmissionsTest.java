@@ -79,7 +79,6 @@ class AdmissionsTest {
                 .isTrue();
     }
 
-
     @Test
     void tokenSetsRequestedRoleOfJoiningNode() {
         JoinToken token = cluster.token(new JoinTokens.CreateRequest(
