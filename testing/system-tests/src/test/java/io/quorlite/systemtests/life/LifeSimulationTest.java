@@ -73,6 +73,8 @@ class LifeSimulationTest {
                 "464838:SITE_LOST,SITE_LOST,COPY_AT_OTHER_ADDRESS,CLONE,SITE_LOST",
                 // a base backup of the original that supersedes a copy's segment
                 "614134",
+                // a timeline with a stray write of the cluster that then began the next timeline
+                "711201",
                 // a copy of an embedded node with another advertised host
                 "15:COPY_AT_SAME_ADDRESS,COPY_AT_OTHER_ADDRESS"));
     }

@@ -54,7 +54,7 @@ record RestoreDialogs(Site site, WriteLedger ledger, StoredWrites stored, Random
             List<MatchResult> offered = find("--timeline (\\d+)", reply.text());
             offered = offered.isEmpty() ? find("timeline (\\d+)", reply.text()) : offered;
             String number = offered.get(random.nextInt(offered.size())).group(1);
-            kept = stored.inTimeline(number);
+            kept = stored.inLatestState(number);
             timeline = "--timeline " + number + " ";
             reply = confirm(host, command + " --yes " + timeline);
         }
@@ -85,7 +85,7 @@ record RestoreDialogs(Site site, WriteLedger ledger, StoredWrites stored, Random
         }
         MatchResult choice = choices.get(random.nextInt(choices.size()));
         if (choice.group(2) != null) {
-            restoreRunning(host, choice.group(1), stored.inTimeline(choice.group(2)));
+            restoreRunning(host, choice.group(1), stored.inLatestState(choice.group(2)));
         } else {
             ledger.named(
                     stored.inTimelinesOf(status),

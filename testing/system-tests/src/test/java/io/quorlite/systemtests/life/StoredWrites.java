@@ -57,11 +57,35 @@ record StoredWrites(Site site) {
 
     /** Returns the writes in a timeline's objects, or none if the timeline has no base backup. */
     Set<String> inTimeline(String number) throws IOException {
+        return inTimeline(number, 0);
+    }
+
+    /**
+     * Returns the writes in a timeline's newest base backup and after it. Earlier objects may have a write of another
+     * cluster, which began its own timeline when it noticed the conflict.
+     */
+    Set<String> inLatestState(String number) throws IOException {
+        return inTimeline(
+                number,
+                numbered(folder(number).resolve("bases")).stream()
+                        .mapToLong(StoredWrites::lastIndex)
+                        .max()
+                        .orElse(0));
+    }
+
+    private static long lastIndex(Path object) {
+        return Long.parseLong(object.getFileName().toString().replaceAll("(?:\\d+-)?(\\d+)-\\d+T.*", "$1"));
+    }
+
+    private Set<String> inTimeline(String number, long fromIndex) throws IOException {
         Path folder = folder(number);
         Set<String> writes = new TreeSet<>();
         for (String kind :
                 numbered(folder.resolve("bases")).isEmpty() ? List.<String>of() : List.of("segments/", "bases/")) {
             for (Path object : numbered(folder.resolve(kind))) {
+                if (lastIndex(object) < fromIndex) {
+                    continue;
+                }
                 String context = kind
                         + (kind.equals("bases/")
                                 ? ""
