@@ -75,6 +75,8 @@ class LifeSimulationTest {
                 "614134",
                 // a timeline with a stray write of the cluster that then began the next timeline
                 "711201",
+                // a target that vanishes during the first base backup of a timeline
+                "711394",
                 // a copy of an embedded node with another advertised host
                 "15:COPY_AT_SAME_ADDRESS,COPY_AT_OTHER_ADDRESS"));
     }

@@ -139,10 +139,7 @@ final class TimelineClaim {
                     throw new ForkException(
                             new Own(timeline, marker), false, "it was replaced by 'recover force-single'");
                 }
-                if (stored == null
-                        && !archived
-                        && state.base() != null
-                        && new Own(timeline, marker).progressIn(state) == null) {
+                if (stored == null && !archived && new Own(timeline, marker).progressIn(state) == null) {
                     requireNotLost(state); // these objects are strays, such as an upload during an unmount
                 }
                 return stored != null ? accept(timeline, stored) : write ? begin(timeline, marker) : null;

@@ -13,10 +13,13 @@ import io.quorlite.node.internal.admin.api.ClusterStatus.Warning;
 import io.quorlite.node.internal.admin.status.MissingBackupWarnings;
 import io.quorlite.node.internal.data.backup.BackupSettings;
 import io.quorlite.node.internal.data.backup.ClusterSchedule;
+import io.quorlite.node.internal.data.backup.continuous.UploadState.Progress;
 import io.quorlite.node.internal.data.backup.targets.BackupTargets;
 import io.quorlite.node.internal.host.config.Configuration;
 import io.quorlite.node.internal.host.config.SettingKey;
+import io.quorlite.system.SystemRecord;
 import io.quorlite.system.SystemTxn;
+import io.quorlite.testing.Directories;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
 import java.io.IOException;
@@ -28,6 +31,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -93,6 +98,24 @@ class LostBackupTest {
         uploads.awaitUploaded(store);
         assertThat(uploads.chains().spans()).hasSize(1);
         assertThat(uploads.restore(RecoveryPoint.LATEST)).isEqualTo(ClientData.of(store));
+    }
+
+    @Test
+    void firstBaseBackupThatReachesOnlyTheMountPointBeginsNoBackupThere() throws Exception {
+        startAndUpload();
+        Path share = unmount();
+        Directories.copy(share.resolve("bases"), uploads.directory.resolve("bases"));
+        // The unmount came during the upload of the chain's first base backup, so the state records none.
+        Optional<SystemRecord> record = store.system().get(UploadState.RECORD);
+        UploadState state = Objects.requireNonNull(UploadState.of(record));
+        Progress before = Objects.requireNonNull(state.progress());
+        state.withChain(
+                        Objects.requireNonNull(state.knownLocation()),
+                        Progress.startingAfter(before.targetId(), 1, before.uploadedIndex(), null))
+                .commit(store.system(), record.orElseThrow().version())
+                .get();
+
+        startAndAwaitLoss();
     }
 
     @Test
