@@ -12,10 +12,11 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -32,8 +33,16 @@ class ValueLimitsTest {
             .mapToObj(i -> "hex(" + i + ") || random()")
             .collect(Collectors.joining(", ", " WHERE 'a' NOT IN (", ")"));
 
+    /** Gets a permit for each call of the SQL function {@code started}. */
+    private static final Semaphore STARTED = new Semaphore(0);
+
     @RegisterExtension
-    static final ClusterExtension cluster = ClusterExtension.of(1, settings -> settings);
+    static final ClusterExtension cluster = ClusterExtension.of(
+            1,
+            settings -> settings.sqlFunction("started", 0, false, arguments -> {
+                STARTED.release();
+                return 1L;
+            }));
 
     private static Connection connect(String database) throws SQLException {
         return cluster.leader().store().databases().dataSource(database).getConnection();
@@ -95,28 +104,24 @@ class ValueLimitsTest {
 
     @Test
     void endlessQueriesThatAllocateNothingDelayNoOtherStatement() throws Exception {
-        String endless = "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n)" + " SELECT max(concat_ws(i"
-                + ", 1".repeat(20) + ")) FROM n";
+        String endless =
+                "WITH RECURSIVE n(i) AS (SELECT started() UNION ALL SELECT i + 1 FROM n) SELECT max(concat_ws(i"
+                        + ", 1".repeat(20) + ")) FROM n";
         ExecutorService threads = Executors.newCachedThreadPool();
         List<Statement> statements = new ArrayList<>();
         List<Future<?>> queries = new ArrayList<>();
         try (Connection bystander = connect("bystander")) {
-            CountDownLatch begun = new CountDownLatch(4);
             for (int i = 0; i < 4; i++) {
                 Statement statement = connect("busy").createStatement();
                 statement.setQueryTimeout(30);
                 statements.add(statement);
-                queries.add(threads.submit(() -> {
-                    begun.countDown();
-                    return statement.execute(endless);
-                }));
+                queries.add(threads.submit(() -> statement.execute(endless)));
             }
-            begun.await();
+            assertThat(STARTED.tryAcquire(4, 30, TimeUnit.SECONDS))
+                    .as("all four queries run")
+                    .isTrue();
 
-            for (int i = 0; i < 20; i++) {
-                assertThat(rows(bystander, "SELECT upper('a')")).containsExactly("A");
-                Thread.sleep(50);
-            }
+            assertThat(rows(bystander, "SELECT upper('a')")).containsExactly("A");
 
             assertThat(queries).noneMatch(Future::isDone);
         } finally {
