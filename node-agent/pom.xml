@@ -47,6 +47,7 @@
     </dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>jul-to-slf4j</artifactId><version>${slf4j.version}</version></dependency>
+    <dependency><groupId>de.siegmar</groupId><artifactId>fastcsv</artifactId><version>4.4.1</version></dependency>
     <!-- for tar; only the compression formats need commons-codec -->
     <dependency>
       <groupId>org.apache.commons</groupId><artifactId>commons-compress</artifactId><version>1.28.0</version>

@@ -1821,6 +1821,27 @@ components:
         hint:
           type: string
           description: The suggested remedy.
+        steps:
+          type: array
+          description: The commands that `message` and `hint` suggest.
+          items: {$ref: '#/components/schemas/Step'}
+    Step:
+      description: A command of `node-agent` that a message suggests.
+      type: object
+      required: [command, arguments]
+      properties:
+        command:
+          type: string
+          description: The command and its subcommand, such as `certs status`.
+        arguments:
+          type: string
+          description: The rest of the command line, quoted for a POSIX shell.
+        host:
+          type: string
+          description: The node on which to run the command. If it is absent, the command is for the responding node.
+        dataDirectory:
+          type: string
+          description: The data directory that the command must use.
     NodeStatus:
       description: The status of one node.
       type: object
@@ -2056,6 +2077,10 @@ components:
         continuousBackup:
           $ref: '#/components/schemas/ContinuousStatus'
           description: Absent if the continuous backup is off.
+        steps:
+          type: array
+          description: The commands that `degraded` and the members' messages suggest.
+          items: {$ref: '#/components/schemas/Step'}
     Quorum:
       description: The voter counts.
       type: object
@@ -2076,6 +2101,10 @@ components:
           type: string
           description: A stable identifier that starts with `W-`.
         text: {type: string}
+        steps:
+          type: array
+          description: The commands that `text` suggests.
+          items: {$ref: '#/components/schemas/Step'}
     MemberStatus:
       description: A member's status as the responding node sees it. Unknown values are absent.
       type: object

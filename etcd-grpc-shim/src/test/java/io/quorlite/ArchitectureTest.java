@@ -80,7 +80,10 @@ class ArchitectureTest {
             .should()
             .dependOnClassesThat(resideInAPackage("io.quorlite..")
                     .and(DescribedPredicate.not(resideInAnyPackage(
-                            "io.quorlite.server..", "io.quorlite.jdbc..", "io.quorlite.internal.support"))));
+                            "io.quorlite.server..",
+                            "io.quorlite.jdbc..",
+                            "io.quorlite.common..",
+                            "io.quorlite.internal.support"))));
 
     @ArchTest
     static final ArchRule internalPackagesAreFreeOfCycles =

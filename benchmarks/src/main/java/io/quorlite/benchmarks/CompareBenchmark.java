@@ -8,11 +8,7 @@ import io.quorlite.benchmarks.headline.IdleWear;
 import io.quorlite.benchmarks.report.BenchmarkEnvironment;
 import io.quorlite.benchmarks.report.MarkdownTable;
 import io.quorlite.benchmarks.report.Reports;
-import io.quorlite.benchmarks.rows.ComparisonRun;
-import io.quorlite.benchmarks.rows.ComparisonSettings;
 import io.quorlite.benchmarks.rows.Row;
-import io.quorlite.benchmarks.servers.ServerGroup;
-import io.quorlite.benchmarks.servers.ServerGroup.Kind;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -42,11 +38,9 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         description = {
             "Measures Quorlite and etcd side by side.",
-            "Without --nodes and --rows, runs the headline benchmark: Kubernetes' requests from etcd's Go client, on three nodes with mutual TLS. That takes about 12 minutes for each pair, and needs Go and openssl."
+            "Runs the headline benchmark: Kubernetes' requests from etcd's Go client, on three nodes with mutual TLS. That takes about 12 minutes for each pair, and needs Go and openssl."
         })
 public final class CompareBenchmark implements Callable<Integer> {
-    private static final int SCALE_KEYS = 2_000_000;
-    private static final int WEAR_MINUTES = 15;
 
     /** The launcher's variables that change the results, and so belong to the recorded command line. */
     private static final List<String> LAUNCHER_VARIABLES = List.of(
@@ -107,20 +101,6 @@ public final class CompareBenchmark implements Callable<Integer> {
     private @Nullable Path nodeAgent;
 
     @Option(
-            names = "--nodes",
-            description = "Runs the workloads of the Java client, without TLS, on clusters of this size (default with"
-                    + " --rows: 1).")
-    private int nodes = 1;
-
-    @Option(
-            names = "--rows",
-            split = ";",
-            paramLabel = "WORDS",
-            description = "Runs the workloads of the Java client whose names contain one of these strings, for example"
-                    + " 'put 1 KiB;list' (default with --nodes: all).")
-    private List<String> rows = List.of("");
-
-    @Option(
             names = "--pairs",
             defaultValue = "5",
             description =
@@ -128,36 +108,14 @@ public final class CompareBenchmark implements Callable<Integer> {
     private int pairs;
 
     @Option(
-            names = "--seconds",
-            defaultValue = "2",
-            description = "Sets the duration of one repetition, in seconds (default: ${DEFAULT-VALUE}).")
-    private double seconds;
-
-    @Option(
-            names = "--warm-up",
-            defaultValue = "120",
-            description = "Limits the initial warm-up, in seconds. After half of this time, it ends as soon as the"
-                    + " CPU time per put stops falling (default: ${DEFAULT-VALUE}).")
-    private double warmUpSeconds;
-
-    @Option(
             names = "--keys",
-            defaultValue = "10000",
-            description =
-                    "Sets the number of keys that the workloads use (default: ${DEFAULT-VALUE}; with --scenario scale or join: "
-                            + SCALE_KEYS + ").")
-    private int keys;
+            description = "Sets the number of keys, for --scenario scale or join (default: ${DEFAULT-VALUE}).")
+    private int keys = 2_000_000;
 
     @Option(
             names = "--minutes",
-            defaultValue = "3",
-            description = "Sets how many minutes the light load of the 'ordinary day' benchmark runs before it is"
-                    + " measured (default: ${DEFAULT-VALUE}), or how long --scenario wear counts (default: "
-                    + WEAR_MINUTES + ").")
-    private double minutes;
-
-    @Option(names = "--large", description = "Also measures throughput, startup time and memory with a million keys.")
-    private boolean large;
+            description = "Sets how many minutes --scenario wear counts (default: ${DEFAULT-VALUE}).")
+    private int minutes = 15;
 
     @Option(
             names = "--dir",
@@ -172,8 +130,6 @@ public final class CompareBenchmark implements Callable<Integer> {
     @Spec
     private @Nullable CommandSpec spec;
 
-    private int groupsMade;
-
     public static void main(String[] arguments) {
         int status = new CommandLine(new CompareBenchmark())
                 .setExecutionExceptionHandler((failure, command, parsed) -> {
@@ -186,12 +142,6 @@ public final class CompareBenchmark implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        if (hasLargeData() && !arguments().hasMatchedOption("--keys")) {
-            keys = SCALE_KEYS;
-        }
-        if (isWear() && !arguments().hasMatchedOption("--minutes")) {
-            minutes = WEAR_MINUTES;
-        }
         checkOptions();
         if (etcd == null && !withoutEtcd && scenario != HeadlineScenario.KINE) {
             etcd = defaultEtcd;
@@ -209,22 +159,15 @@ public final class CompareBenchmark implements Callable<Integer> {
                 System.out.println(MarkdownTable.line(row));
                 seen.add(row);
             };
-            if (isHeadline()) {
-                HeadlineSettings settings = new HeadlineSettings(
-                        scenario,
-                        launcher(),
-                        etcd,
-                        kine,
-                        apiServer,
-                        new LargeData(members, keys, valueBytes),
-                        Duration.ofMinutes((long) minutes));
-                new Headline(root.resolve("benchmarks"), settings, data).run(pairs, finished);
-            } else {
-                ComparisonSettings settings =
-                        new ComparisonSettings(nodes, rows, pairs, seconds, warmUpSeconds, keys, minutes, large);
-                List<Kind> kinds = etcd == null ? List.of(Kind.QUORLITE) : List.of(Kind.QUORLITE, Kind.ETCD);
-                new ComparisonRun((kind, tracer) -> group(data, kind, tracer), kinds, settings, finished).run();
-            }
+            HeadlineSettings settings = new HeadlineSettings(
+                    scenario,
+                    launcher(),
+                    etcd,
+                    kine,
+                    apiServer,
+                    new LargeData(members, keys, valueBytes),
+                    Duration.ofMinutes(minutes));
+            new Headline(root.resolve("benchmarks"), settings, data).run(pairs, finished);
         } finally {
             Files.deleteIfExists(data); // each group has deleted its own data
             Path folder = out == null ? root.resolve("benchmarks/target/compare") : out;
@@ -234,21 +177,12 @@ public final class CompareBenchmark implements Callable<Integer> {
         return 0;
     }
 
-    private ServerGroup group(Path data, Kind kind, List<String> tracer) throws IOException {
-        Path executable = kind == Kind.QUORLITE || etcd == null ? launcher() : etcd;
-        return new ServerGroup(kind, executable, data.resolve("group-" + groupsMade++), nodes, tracer);
-    }
-
     private Path launcher() {
         return nodeAgent == null ? root.resolve("node-agent/bin/node-agent") : nodeAgent;
     }
 
     private ParseResult arguments() {
         return Objects.requireNonNull(spec).commandLine().getParseResult();
-    }
-
-    private boolean isHeadline() {
-        return !arguments().hasMatchedOption("--nodes") && !arguments().hasMatchedOption("--rows");
     }
 
     private boolean hasLargeData() {
@@ -265,15 +199,10 @@ public final class CompareBenchmark implements Callable<Integer> {
 
     /** Rejects the options that the selected benchmark would ignore. */
     private void checkOptions() {
-        for (String option : List.of("--seconds", "--warm-up", "--large")) {
-            allowOnlyIf(!isHeadline(), option, "with --nodes or --rows");
-        }
-        allowOnlyIf(!isHeadline() || isWear(), "--minutes", "with --nodes, --rows or --scenario wear");
-        allowOnlyIf(!isHeadline() || hasLargeData(), "--keys", "with --nodes, --rows, or --scenario scale or join");
-        for (String option : List.of("--members", "--value-bytes")) {
+        allowOnlyIf(isWear(), "--minutes", "with --scenario wear");
+        for (String option : List.of("--keys", "--members", "--value-bytes")) {
             allowOnlyIf(hasLargeData(), option, "with --scenario scale or join");
         }
-        allowOnlyIf(isHeadline(), "--scenario", "without --nodes and --rows");
         allowOnlyIf(scenario == HeadlineScenario.KINE || isWear(), "--kine", "with --scenario kine or wear");
         allowOnlyIf(
                 scenario != HeadlineScenario.KINE && !withoutEtcd,
@@ -309,16 +238,9 @@ public final class CompareBenchmark implements Callable<Integer> {
                 .collect(Collectors.joining());
         String common =
                 variables + "compare" + (nodeAgent == null ? "" : " --node-agent " + nodeAgent) + " --pairs " + pairs;
-        if (isHeadline()) {
-            return common + " --scenario " + scenario
-                    + (hasLargeData()
-                            ? " --members " + members + " --keys " + keys + " --value-bytes " + valueBytes
-                            : "")
-                    + (isWear() ? " --minutes " + (long) minutes : "");
-        }
-        return String.format(
-                "%s --nodes %d --rows '%s' --seconds %s --keys %d --minutes %s%s",
-                common, nodes, String.join(";", rows), seconds, keys, minutes, large ? " --large" : "");
+        return common + " --scenario " + scenario
+                + (hasLargeData() ? " --members " + members + " --keys " + keys + " --value-bytes " + valueBytes : "")
+                + (isWear() ? " --minutes " + minutes : "");
     }
 
     private String versions() throws IOException {

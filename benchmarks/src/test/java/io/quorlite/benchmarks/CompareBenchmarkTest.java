@@ -15,9 +15,7 @@ import picocli.CommandLine;
 class CompareBenchmarkTest {
     @ParameterizedTest
     @CsvSource({
-        "--seconds 3, --seconds does not apply",
         "--scenario edge --keys 9000, --keys does not apply",
-        "--scenario edge --nodes 3, --scenario does not apply",
         "--kine kine, --kine does not apply",
         "--kube-apiserver server, --kube-apiserver does not apply",
         "--scenario kine --kine kine --etcd etcd, --etcd does not apply",

@@ -1,7 +1,7 @@
 package io.quorlite.tls;
 
-import io.quorlite.jdbc.session.internal.Pem;
-import io.quorlite.jdbc.session.internal.TlsContexts;
+import io.quorlite.common.internal.Pem;
+import io.quorlite.common.internal.TlsContexts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;

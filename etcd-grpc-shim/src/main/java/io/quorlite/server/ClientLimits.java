@@ -1,8 +1,8 @@
 package io.quorlite.server;
 
 import io.grpc.netty.shaded.io.netty.util.internal.PlatformDependent;
+import io.quorlite.common.internal.HeapBudget;
 import io.quorlite.internal.memory.HeapLimits;
-import io.quorlite.jdbc.session.internal.HeapBudget;
 import io.quorlite.server.internal.metrics.Descriptors;
 
 /**

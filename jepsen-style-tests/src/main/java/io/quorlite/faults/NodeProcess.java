@@ -1,5 +1,6 @@
 package io.quorlite.faults;
 
+import io.quorlite.testing.ChildProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -78,10 +79,7 @@ public final class NodeProcess implements AutoCloseable {
                 "--data-dir",
                 dataDirectory().toString()));
         command.addAll(options);
-        ProcessBuilder builder =
-                new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log().toFile());
-        builder.environment().putAll(environment);
-        process = builder.start();
+        process = ChildProcess.start(command, environment, log(), log()).process();
     }
 
     /** Describes each run of the node that ended in a JVM crash. Such a crash may leave nothing in the log. */
@@ -113,17 +111,17 @@ public final class NodeProcess implements AutoCloseable {
 
     /** Suspends the process with {@code SIGSTOP}; its connections stay open. Does nothing if the process has exited. */
     public void pause() throws IOException, InterruptedException {
-        signal("-STOP");
+        signal("STOP");
     }
 
     /** Resumes the process with {@code SIGCONT}. */
     public void resume() throws IOException, InterruptedException {
-        signal("-CONT");
+        signal("CONT");
     }
 
     private void signal(String signal) throws IOException, InterruptedException {
         if (isAlive()) {
-            new ProcessBuilder("kill", signal, Long.toString(pid())).start().waitFor();
+            ChildProcess.signal(pid(), signal);
         }
     }
 
@@ -148,10 +146,7 @@ public final class NodeProcess implements AutoCloseable {
         if (process == null) {
             return 0;
         }
-        process.destroy();
-        if (!process.waitFor(STOP_SECONDS, TimeUnit.SECONDS)) {
-            process.destroyForcibly();
-        }
+        ChildProcess.stop(process.toHandle(), STOP_SECONDS);
         return process.waitFor();
     }
 

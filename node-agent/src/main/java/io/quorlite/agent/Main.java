@@ -12,7 +12,7 @@ public final class Main {
 
     /**
      * Runs the command that {@code arguments} name and exits with its
-     * {@link io.quorlite.node.internal.support.error.ExitCode}.
+     * {@link io.quorlite.node.internal.support.error.ErrorKind}.
      */
     public static void main(String[] arguments) {
         if (arguments.length > 0 && arguments[0].equals("etcd")) {

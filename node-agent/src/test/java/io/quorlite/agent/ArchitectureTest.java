@@ -120,7 +120,7 @@ class ArchitectureTest {
             .haveNameMatching(".*\\.(StartPlanner|DirectoryState)(\\$.*)?")
             .should()
             .dependOnClassesThat()
-            .haveNameMatching("java\\.(io|nio|net|time)\\..*|.*\\.(DataFolder|DataFile|ExitCode)");
+            .haveNameMatching("java\\.(io|nio|net|time)\\..*|.*\\.(DataFolder|DataFile|ErrorKind)");
 
     @ArchTest
     static final ArchRule commandsDoNotLog = noClasses()

@@ -1,11 +1,12 @@
 package io.quorlite.node;
 
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.ScalarFunction;
 import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.internal.support.Futures;
-import io.quorlite.internal.support.Suggestion;
 import io.quorlite.node.internal.admin.api.CreateTokenRequest;
 import io.quorlite.node.internal.admin.server.AdminCaller;
 import io.quorlite.node.internal.cluster.replicas.Replicas;
@@ -19,7 +20,7 @@ import io.quorlite.node.internal.host.config.SettingKey;
 import io.quorlite.node.internal.runtime.Node;
 import io.quorlite.node.internal.setup.StartRefusedException;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -103,8 +104,8 @@ public final class QuorliteNode implements AutoCloseable {
             left = TimeUnit.MILLISECONDS.convert(timeout.minusNanos(System.nanoTime() - startNanos));
             if (left <= 0) {
                 throw new TimeoutException("the node is not ready after " + timeout.toMillis()
-                        + " ms, because it has no quorum or is catching up; see: quorlite status"
-                        + Suggestion.dataDir(folder.root()));
+                        + " ms, because it has no quorum or is catching up; see: "
+                        + EmbeddedAdvice.worded(Advice.of(Step.of("status")), folder));
             }
         }
     }
@@ -172,10 +173,10 @@ public final class QuorliteNode implements AutoCloseable {
     }
 
     private static IOException translate(AgentException error) {
-        if (error.exitCode() == ExitCode.USAGE) {
-            throw new IllegalArgumentException(error.text(), error);
+        if (error.kind() == ErrorKind.USAGE) {
+            throw new IllegalArgumentException(error.text().toString(), error);
         }
-        return new IOException(error.text(), error);
+        return new IOException(error.text().toString(), error);
     }
 
     /**

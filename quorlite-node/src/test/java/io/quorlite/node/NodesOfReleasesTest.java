@@ -3,8 +3,8 @@ package io.quorlite.node;
 import static io.quorlite.datastore.LoopbackCluster.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorlite.common.internal.Pem;
 import io.quorlite.datastore.ReadLevel;
-import io.quorlite.jdbc.session.internal.Pem;
 import io.quorlite.members.Release;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;

@@ -3,12 +3,12 @@ package io.quorlite.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorlite.common.internal.TlsContexts;
 import io.quorlite.datastore.LoopbackCluster;
 import io.quorlite.datastore.MemberOutcome;
 import io.quorlite.datastore.ReadLevel;
 import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.support.FileTrees;
-import io.quorlite.jdbc.session.internal.TlsContexts;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
 import io.quorlite.mvcc.Op;

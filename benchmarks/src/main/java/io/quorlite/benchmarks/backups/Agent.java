@@ -1,5 +1,6 @@
 package io.quorlite.benchmarks.backups;
 
+import io.quorlite.testing.ChildProcess;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -7,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /** Runs {@code node-agent} commands and measures their time and memory. */
@@ -34,10 +36,8 @@ final class Agent {
         command.addAll(List.of(arguments));
         Path output = logs.resolve("command.log");
         long start = System.nanoTime();
-        Process process = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile())
-                .start();
+        ChildProcess child = ChildProcess.start(command, Map.of(), output, output);
+        Process process = child.process();
         long resident = 0;
         double cpu = 0;
         while (!process.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
@@ -45,9 +45,7 @@ final class Agent {
             cpu = Math.max(cpu, cpuSeconds(process.toHandle()));
         }
         double seconds = (System.nanoTime() - start) / 1e9;
-        if (process.exitValue() != 0) {
-            throw new IOException(command + " failed: " + Files.readString(output));
-        }
+        child.awaitSuccess(0);
         return new Cost(seconds, cpu, new Memory(resident, Memory.heapMegabytes(process.pid(), logs)));
     }
 

@@ -1,8 +1,8 @@
 package io.quorlite.benchmarks.headline;
 
 import io.quorlite.benchmarks.servers.ServerProcess;
-import io.quorlite.jdbc.session.internal.Pem;
-import io.quorlite.jdbc.session.internal.TlsContexts;
+import io.quorlite.common.internal.Pem;
+import io.quorlite.common.internal.TlsContexts;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URI;

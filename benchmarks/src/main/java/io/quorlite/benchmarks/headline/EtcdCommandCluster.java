@@ -3,6 +3,7 @@ package io.quorlite.benchmarks.headline;
 import io.quorlite.benchmarks.servers.Scratch;
 import io.quorlite.benchmarks.servers.ServerProcess;
 import io.quorlite.benchmarks.servers.ServerUsage;
+import io.quorlite.testing.TcpProxy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,7 +46,7 @@ final class EtcdCommandCluster implements TlsCluster {
     private final List<String> flags;
     private final List<NodePorts> nodes = new ArrayList<>();
     private final List<ServerProcess> processes = new ArrayList<>();
-    private final List<DelayProxy> proxies = new ArrayList<>();
+    private final List<TcpProxy> proxies = new ArrayList<>();
 
     EtcdCommandCluster(Path program, Path directory, int size, Delays delays) {
         this(program, directory, size, delays.network(), directory, delays.tracer(), List.of());
@@ -100,9 +101,9 @@ final class EtcdCommandCluster implements TlsCluster {
         int peer = Scratch.freePort();
         int advertised = peer;
         if (!networkDelay.isZero()) {
-            DelayProxy proxy = new DelayProxy(peer, networkDelay);
+            TcpProxy proxy = TcpProxy.delaying(peer, networkDelay);
             proxies.add(proxy);
-            advertised = proxy.listen();
+            advertised = proxy.port();
         }
         return new NodePorts("n" + (nodes.size() + 1), Scratch.freePort(), peer, advertised);
     }
@@ -200,7 +201,9 @@ final class EtcdCommandCluster implements TlsCluster {
     @Override
     public void close() {
         killAll();
-        proxies.forEach(DelayProxy::close);
+        for (TcpProxy proxy : proxies) {
+            proxy.close();
+        }
         Scratch.remove(directory);
     }
 }

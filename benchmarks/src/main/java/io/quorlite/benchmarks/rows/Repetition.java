@@ -14,21 +14,6 @@ public record Repetition(
         double value, double p50Millis, double p99Millis, double cpuMicros, double peakMegabytes, long errors) {
     public static final double BYTES_PER_MEGABYTE = 1 << 20;
 
-    static Repetition of(LoadResult seen, long cpuMicros, long peakBytes) {
-        return new Repetition(
-                seen.value(),
-                seen.latency().getValueAtPercentile(50) / 1e3,
-                seen.latency().getValueAtPercentile(99) / 1e3,
-                cpuMicros / (double) Math.max(1, seen.items()),
-                peakBytes / BYTES_PER_MEGABYTE,
-                seen.errors());
-    }
-
-    /** Creates a result whose main value is {@code value} instead of operations per second. */
-    static Repetition of(double value, LoadResult seen, long cpuMicros, long peakBytes) {
-        return of(seen.with(value, seen.operations()), cpuMicros, peakBytes);
-    }
-
     /** Creates a result from the client's measurements only; the servers' CPU time and memory are NaN. */
     public static Repetition of(LoadResult seen) {
         return new Repetition(

@@ -1,7 +1,4 @@
-/**
- * The measurements that make up the rows of the comparison table: workloads on warmed-up servers, and scenarios that
- * start their own servers.
- */
+/** The rows of a table of results, with their samples and units. */
 @NullMarked
 package io.quorlite.benchmarks.rows;
 

@@ -1,5 +1,6 @@
 package io.quorlite.benchmarks.servers;
 
+import io.quorlite.testing.ChildProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -81,7 +82,7 @@ public final class ServerGroup implements AutoCloseable {
     /** Suspends one member with SIGSTOP, so that it falls silent without closing its connections. */
     public void suspend(int number) throws IOException, InterruptedException {
         long pid = members.get(number).pid();
-        if (new ProcessBuilder("sh", "-c", "kill -STOP " + pid).start().waitFor() != 0) {
+        if (!ChildProcess.signal(pid, "STOP")) {
             throw new IOException("cannot suspend process " + pid);
         }
     }
@@ -101,24 +102,6 @@ public final class ServerGroup implements AutoCloseable {
     /** Returns the current resident memory of all members. */
     public long residentBytes() {
         return usage().stream().mapToLong(ServerUsage::residentBytes).sum();
-    }
-
-    /** The syncs and written bytes of all members together. */
-    public record DiskUse(long syncs, long writtenBytes) {}
-
-    /** Returns the members' disk activity while {@code work} runs. The tracing slows the members down. */
-    public DiskUse diskUseDuring(Work work) throws IOException, InterruptedException {
-        try (DiskTrace trace =
-                DiskTrace.of(members.stream().map(ServerProcess::pid).toList())) {
-            work.run();
-            DiskWork seen = trace.end();
-            return new DiskUse(seen.syncs(), seen.bytes());
-        }
-    }
-
-    /** An action that runs during a measurement. */
-    public interface Work {
-        void run() throws InterruptedException;
     }
 
     /** Returns the sum of the members' peak resident memory since their start or the last {@link #resetPeak}. */

@@ -1,5 +1,6 @@
 package io.quorlite.benchmarks.servers;
 
+import io.quorlite.testing.ChildProcess;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -7,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /** A server process under test. */
@@ -29,10 +31,7 @@ public final class ServerProcess implements AutoCloseable {
      * @param traced whether {@code command} is a tracer, whose child process is the server
      */
     public static ServerProcess start(List<String> command, Path log, boolean traced) throws IOException {
-        Process process = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile())
-                .start();
+        Process process = ChildProcess.start(command, Map.of(), log, log).process();
         return new ServerProcess(process, log, traced);
     }
 
@@ -73,17 +72,15 @@ public final class ServerProcess implements AutoCloseable {
     /** Sends SIGKILL and waits for the process to exit. */
     public void kill() {
         server().destroyForcibly();
-        await(process.destroyForcibly());
+        process.destroyForcibly().onExit().join();
     }
 
     /** Stops the server gracefully, and kills it if it has not exited after ten seconds. */
     @Override
     public void close() {
-        server().destroy();
         try {
-            if (!process.waitFor(10, TimeUnit.SECONDS)) {
-                kill();
-            }
+            ChildProcess.stop(server(), 10);
+            ChildProcess.stop(process.toHandle(), 10);
         } catch (InterruptedException e) {
             process.destroyForcibly();
             Thread.currentThread().interrupt();
@@ -96,13 +93,5 @@ public final class ServerProcess implements AutoCloseable {
 
     long pid() {
         return server().pid();
-    }
-
-    private static void await(Process process) {
-        try {
-            process.waitFor();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
     }
 }

@@ -37,6 +37,7 @@ class ArchitectureTest {
                     "io.quorlite.jdbc",
                     "io.quorlite.jdbc.internal..",
                     "io.quorlite.jdbc.session",
+                    "io.quorlite.common.internal",
                     "io.quorlite.jdbc.session.internal",
                     "java..",
                     "javax.sql..",

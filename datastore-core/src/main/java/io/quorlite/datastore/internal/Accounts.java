@@ -1,5 +1,6 @@
 package io.quorlite.datastore.internal;
 
+import io.quorlite.common.internal.HeapBudget;
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.datastore.SystemRecords;
 import io.quorlite.datastore.internal.auth.AuthChange;
@@ -12,7 +13,6 @@ import io.quorlite.internal.auth.AuthRecords;
 import io.quorlite.internal.concurrent.Callbacks;
 import io.quorlite.internal.concurrent.SerialChanges;
 import io.quorlite.internal.failure.ExceptionMapper;
-import io.quorlite.jdbc.session.internal.HeapBudget;
 import io.quorlite.system.SystemTxn;
 import java.util.List;
 import java.util.Optional;

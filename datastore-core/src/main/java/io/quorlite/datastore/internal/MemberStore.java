@@ -2,6 +2,7 @@ package io.quorlite.datastore.internal;
 
 import io.quorlite.backup.Backup;
 import io.quorlite.backup.RestoreOptions;
+import io.quorlite.common.internal.HeapBudget;
 import io.quorlite.datastore.Datastore;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.DatastoreException;
@@ -31,7 +32,6 @@ import io.quorlite.internal.node.RaftLog;
 import io.quorlite.internal.sql.storage.EmbeddedNodes;
 import io.quorlite.internal.storage.directory.StorePresence;
 import io.quorlite.internal.storage.sqlite.SqliteVersion;
-import io.quorlite.jdbc.session.internal.HeapBudget;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyEvent;
 import io.quorlite.mvcc.KeyRange;

@@ -252,7 +252,8 @@ public final class MembershipRequests implements MemberOrders {
     /** Completes with the leader's final response. Sets {@code begun} as soon as the change may have started. */
     private CompletableFuture<byte[]> poll(MembershipRequest request, AtomicBoolean begun) {
         byte[] encoded = request.encode();
-        return retries.call(() -> failover.ask(encoded)
+        return retries.call(() -> failover.requests()
+                .ask(encoded)
                 .whenComplete((response, failure) -> begun.compareAndSet(
                         false, failure == null ? MembershipRequest.isInProgress(response) : mayHaveArrived(failure)))
                 .thenCompose(response -> MembershipRequest.isOutcome(response)

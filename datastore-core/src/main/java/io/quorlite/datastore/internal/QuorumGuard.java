@@ -1,7 +1,7 @@
 package io.quorlite.datastore.internal;
 
+import io.quorlite.common.internal.Step;
 import io.quorlite.internal.membership.roles.RolePlanner;
-import io.quorlite.internal.support.Suggestion;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -89,7 +89,7 @@ public final class QuorumGuard {
         String name = names.apply(memberId);
         return members.size() == 1
                 ? "Refused: " + name + " holds the only copy of the data; " + action.verb
-                        + " it would delete the cluster. To wipe it: node-agent reset"
+                        + " it would delete the cluster. To wipe it: " + Step.of("reset")
                 : "Refused: " + name + " is the only voter; " + action.verb
                         + " it would leave the cluster without voters. Wait until another node is promoted, or"
                         + " promote one first.";
@@ -105,8 +105,8 @@ public final class QuorumGuard {
                 alive,
                 needed,
                 action == Action.SHUT_OUT && refusal(Action.REMOVE, memberId).isEmpty()
-                        ? "Remove the node instead, which also rejects its connections: node-agent remove-node "
-                                + Suggestion.quoted(names.apply(memberId)) + "."
+                        ? "Remove the node instead, which also rejects its connections: "
+                                + Step.of("remove-node", Step.quoted(names.apply(memberId))) + "."
                         : recoveryAdvice(others) + " or add a node first.");
     }
 
@@ -114,7 +114,7 @@ public final class QuorumGuard {
         return String.format(
                 Locale.ROOT,
                 "Refused: the cluster has %d of the %d healthy voters needed for a quorum, so no"
-                        + " membership change can be committed. %s or see: node-agent recover force-single",
+                        + " membership change can be committed. %s or see: " + Step.of("recover force-single"),
                 alive(voters),
                 voters.size() / 2 + 1,
                 recoveryAdvice(voters));
@@ -137,5 +137,10 @@ public final class QuorumGuard {
 
     private static long alive(List<RoleMember> voters) {
         return voters.stream().filter(m -> m.online() && m.caughtUp()).count();
+    }
+
+    /** Returns the steps that a refusal about the named member may suggest. The leader sends only its text. */
+    public static List<Step> steps(String name) {
+        return List.of(Step.of("reset"), Step.of("remove-node", Step.quoted(name)), Step.of("recover force-single"));
     }
 }

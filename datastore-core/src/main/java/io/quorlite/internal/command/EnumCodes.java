@@ -1,6 +1,6 @@
 package io.quorlite.internal.command;
 
-import io.quorlite.jdbc.session.internal.ByteReader;
+import io.quorlite.common.internal.ByteReader;
 import io.quorlite.mvcc.Compare;
 import io.quorlite.mvcc.Op;
 import java.util.List;

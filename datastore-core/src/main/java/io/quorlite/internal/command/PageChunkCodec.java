@@ -1,7 +1,7 @@
 package io.quorlite.internal.command;
 
-import io.quorlite.jdbc.session.internal.ByteReader;
-import io.quorlite.jdbc.session.internal.ByteWriter;
+import io.quorlite.common.internal.ByteReader;
+import io.quorlite.common.internal.ByteWriter;
 import io.quorlite.mvcc.Bytes;
 import java.util.ArrayList;
 import java.util.List;

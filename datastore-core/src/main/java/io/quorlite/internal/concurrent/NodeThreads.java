@@ -1,8 +1,8 @@
 package io.quorlite.internal.concurrent;
 
+import io.quorlite.common.internal.LargeStack;
 import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.internal.watch.WatchLimits;
-import io.quorlite.jdbc.session.internal.LargeStack;
 import java.time.Duration;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;

@@ -1,5 +1,6 @@
 package io.quorlite.internal.health;
 
+import io.quorlite.common.internal.Step;
 import io.quorlite.internal.mvcc.Revision;
 import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
 import io.quorlite.internal.storage.sqlite.CorruptRowException;
@@ -43,7 +44,7 @@ public final class CorruptRows {
             last = found;
             log.error(
                     "{}: {}. Reads of the corrupt data fail; all other data is still served. A salvage keeps the newest"
-                            + " writes, which a restore would lose. For the steps, see node-agent status",
+                            + " writes, which a restore would lose. For the steps, see " + Step.of("status"),
                     name,
                     found);
         }

@@ -1,5 +1,6 @@
 package io.quorlite.internal.kvstore;
 
+import io.quorlite.common.internal.HeapBudget;
 import io.quorlite.internal.kvstore.file.CopiedDatabase;
 import io.quorlite.internal.kvstore.file.CopyVerifier;
 import io.quorlite.internal.kvstore.file.StagedBackup;
@@ -33,7 +34,6 @@ import io.quorlite.internal.storage.sqlite.PinnedFile;
 import io.quorlite.internal.storage.sqlite.SqliteDatabase;
 import io.quorlite.internal.storage.sqlite.StorageException;
 import io.quorlite.internal.support.Loggers;
-import io.quorlite.jdbc.session.internal.HeapBudget;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
 import io.quorlite.mvcc.KeyValue;

@@ -187,7 +187,12 @@ public final class VersionKeeper implements MemberBelongings {
         return hasData
                 && !corrupt.getAsBoolean()
                 && !version.reachesFloor()
-                && (version.exists() || !founding.getAsBoolean());
+                && (version.exists() ? hasCaughtUpOnce() : !founding.getAsBoolean());
+    }
+
+    /** A member that has not applied its own report is still replaying the log from before it joined. */
+    private boolean hasCaughtUpOnce() {
+        return MemberRelease.of(records, replication.status().memberId()).isPresent();
     }
 
     /**

@@ -1,6 +1,6 @@
 package io.quorlite.internal.memory;
 
-import io.quorlite.jdbc.session.internal.HeapBudget;
+import io.quorlite.common.internal.HeapBudget;
 
 /**
  * The limits that follow from a member's maximum heap. {@code docs/reference/limits.md} lists them.

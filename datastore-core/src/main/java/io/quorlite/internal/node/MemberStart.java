@@ -1,6 +1,7 @@
 package io.quorlite.internal.node;
 
 import com.google.re2j.Pattern;
+import io.quorlite.common.internal.Step;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.internal.LogPosition;
 import io.quorlite.internal.salvage.Salvage;
@@ -12,7 +13,6 @@ import io.quorlite.internal.storage.sqlite.StorageException;
 import io.quorlite.internal.support.LogQueue;
 import io.quorlite.internal.support.Loggers;
 import io.quorlite.internal.support.RequiredLibrary;
-import io.quorlite.internal.support.Suggestion;
 import io.quorlite.replication.CorruptLogException;
 import java.io.IOException;
 import java.util.Objects;
@@ -67,8 +67,8 @@ record MemberStart(DatastoreConfig config, ReplicationFactory factory, MemberEnv
                 .anyMatch(cause -> cause instanceof CorruptLogException || cause instanceof CorruptDatabaseException)) {
             try {
                 LogPosition position = new Salvage(config.directory()).position();
-                String salvage = "this is the only member, run: node-agent recover salvage"
-                        + Suggestion.dataDir(config.directory());
+                String salvage = "this is the only member, run: "
+                        + Step.of("recover salvage").in(config.directory());
                 String replace = "remove this member from its cluster, and add it again with an empty directory";
                 // a lost log names no other members either
                 failure.addSuppressed(new IOException(

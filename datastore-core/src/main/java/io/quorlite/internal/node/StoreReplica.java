@@ -218,7 +218,7 @@ public final class StoreReplica implements Replica, LiveSnapshots, OpenTransacti
             long begunNanos = System.nanoTime();
             proposer.applying(begunNanos);
             state.write(batch);
-            batch.commitGroups().forEach(each -> failover.committed(each.group()));
+            batch.commitGroups().forEach(each -> failover.receipts().committed(each.group()));
             failover.applied(batch.lastTerm());
             metrics.batchTook(System.nanoTime() - begunNanos);
             batch.nonWriteOutcomes().forEach(this::updateVolatileState);

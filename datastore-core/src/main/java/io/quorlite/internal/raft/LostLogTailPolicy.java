@@ -1,5 +1,6 @@
 package io.quorlite.internal.raft;
 
+import io.quorlite.common.internal.Step;
 import io.quorlite.datastore.internal.replication.Replica;
 import io.quorlite.internal.raft.jraft.VotingPolicy;
 import io.quorlite.internal.raft.state.ObservedLogStorage;
@@ -40,7 +41,7 @@ final class LostLogTailPolicy implements VotingPolicy {
                     "the Raft log of {} ends at index {}, but its database has applied index {}. Until a"
                             + " leader resends the missing entries, this node does not stand for election or vote for"
                             + " candidates that lack them. If all nodes that have the entries are permanently lost,"
-                            + " recover from this node's database: node-agent recover",
+                            + " recover from this node's database: " + Step.of("recover"),
                     name,
                     lastIndex,
                     appliedIndex);

@@ -1,6 +1,6 @@
 package io.quorlite.internal.watch;
 
-import io.quorlite.jdbc.session.internal.HeapBudget;
+import io.quorlite.common.internal.HeapBudget;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
 

@@ -169,8 +169,16 @@ class VersionKeeperTest {
     @Test
     void leaderRaisesAnOldVersionToTheFloorWithoutALostMember() {
         records.commit(SystemTxn.put("version/cluster", Bytes.utf8("0.3"))).join();
+        assertThat(start(2).current()).isEqualTo(Release.FLOOR);
+        assertThat(keeper(2).isBelowFloor())
+                .as("while it replays the log from before its join")
+                .isFalse();
+        for (long id : List.of(1L, 2L)) {
+            records.commit(SystemTxn.put(
+                            MemberRelease.recordName(id), new MemberRelease(new Release(0, 3), 0).encode()))
+                    .join();
+        }
         VersionView version = start(1);
-        start(2);
         assertThat(version.current()).isEqualTo(Release.FLOOR);
         assertThat(keeper(2).isBelowFloor()).isTrue();
 

@@ -1,17 +1,16 @@
 package io.quorlite.faults.cluster;
 
+import io.quorlite.testing.TcpProxy;
 import java.io.DataInputStream;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 
 /**
  * TCP proxies for the links between members. Peers reach each member through a proxy port, which applies the blocks and
@@ -24,7 +23,7 @@ public final class PeerNetwork implements AutoCloseable {
     private static final int TO_OFFSET = 24;
 
     private final LinkRules rules;
-    private final List<ServerSocket> listeners = new ArrayList<>();
+    private final List<TcpProxy> proxies = new ArrayList<>();
     private final List<Integer> targets;
     /**
      * Node indexes by member id. Each id is learned from the first message (the hello) of a peer connection to that
@@ -32,7 +31,6 @@ public final class PeerNetwork implements AutoCloseable {
      */
     private final Map<Long, Integer> members = new ConcurrentHashMap<>();
 
-    private final Set<Socket> open = ConcurrentHashMap.newKeySet();
     private volatile boolean closed;
 
     /**
@@ -44,16 +42,14 @@ public final class PeerNetwork implements AutoCloseable {
         this.targets = List.copyOf(targets);
         this.rules = new LinkRules(targets.size());
         for (int i = 0; i < targets.size(); i++) {
-            ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
-            listeners.add(listener);
             int member = i;
-            start("peer-door-" + i, () -> acceptAll(listener, member));
+            proxies.add(new TcpProxy(new ServerSocket(), dialer -> route(dialer, member)));
         }
     }
 
     /** Returns the proxy port through which peers reach {@code member}. */
     public int port(int member) {
-        return listeners.get(member).getLocalPort();
+        return proxies.get(member).port();
     }
 
     public LinkRules rules() {
@@ -62,43 +58,32 @@ public final class PeerNetwork implements AutoCloseable {
 
     /** Closes all open connections with a TCP reset. */
     public void resetAll() {
-        open.forEach(PeerNetwork::reset);
+        proxies.forEach(TcpProxy::resetAll);
     }
 
-    private void acceptAll(ServerSocket listener, int member) {
-        while (!closed) {
-            try {
-                Socket socket = listener.accept();
-                start("peer-link-to-" + member, () -> serve(socket, member));
-            } catch (IOException e) {
-                return; // the server socket was closed
+    private TcpProxy.Route route(Socket dialer, int to) throws IOException, InterruptedException {
+        byte[] hello = new byte[HELLO_BYTES];
+        new DataInputStream(dialer.getInputStream()).readFully(hello);
+        members.put(ByteBuffer.wrap(hello).getLong(TO_OFFSET), to);
+        int from = awaitMember(ByteBuffer.wrap(hello).getLong(FROM_OFFSET));
+        // Wait after accepting: a blocked link accepts connections but forwards nothing.
+        rules.awaitUnblocked(from, to, to);
+        return new TcpProxy.Route(targets.get(to), hello, link(from, to, to), link(to, from, to));
+    }
+
+    private TcpProxy.Link link(int from, int to, int listener) {
+        return new TcpProxy.Link() {
+            @Override
+            public long delayNanos() {
+                return TimeUnit.MILLISECONDS.toNanos(rules.delayMillis(from, to));
             }
-        }
-    }
 
-    private void serve(Socket dialer, int to) {
-        open.add(dialer);
-        try {
-            dialer.setTcpNoDelay(true);
-            byte[] hello = new byte[HELLO_BYTES];
-            new DataInputStream(dialer.getInputStream()).readFully(hello);
-            members.put(ByteBuffer.wrap(hello).getLong(TO_OFFSET), to);
-            int from = awaitMember(ByteBuffer.wrap(hello).getLong(FROM_OFFSET));
-            // Wait after accepting: a blocked link accepts connections but forwards nothing.
-            rules.awaitUnblocked(from, to, to);
-            Socket target = new Socket();
-            open.add(target);
-            target.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), targets.get(to)), 1000);
-            target.setTcpNoDelay(true);
-            target.getOutputStream().write(hello);
-            new LinkPump(rules, from, to, to, dialer, target, this::forget).start();
-            new LinkPump(rules, to, from, to, target, dialer, this::forget).start();
-        } catch (IOException e) {
-            forget(dialer);
-        } catch (InterruptedException e) {
-            forget(dialer);
-            Thread.currentThread().interrupt();
-        }
+            @Override
+            public void await(int bytes) throws InterruptedException {
+                TimeUnit.NANOSECONDS.sleep(rules.transmit(from, to, bytes));
+                rules.awaitUnblocked(from, to, listener);
+            }
+        };
     }
 
     /**
@@ -118,33 +103,12 @@ public final class PeerNetwork implements AutoCloseable {
                 "the proxy cannot identify member " + Long.toHexString(id) + ", because no peer has connected to it");
     }
 
-    private void forget(Socket socket) {
-        open.remove(socket);
-        reset(socket);
-    }
-
-    private static void reset(Socket socket) {
-        try {
-            socket.setSoLinger(true, 0);
-            socket.close();
-        } catch (IOException e) {
-            return; // already closed
-        }
-    }
-
-    static void start(String name, Runnable body) {
-        Thread thread = new Thread(body, name);
-        thread.setDaemon(true);
-        thread.start();
-    }
-
     @Override
     public void close() throws IOException {
         closed = true;
-        for (ServerSocket listener : listeners) {
-            listener.close();
+        for (TcpProxy proxy : proxies) {
+            proxy.close();
         }
         rules.heal();
-        resetAll();
     }
 }

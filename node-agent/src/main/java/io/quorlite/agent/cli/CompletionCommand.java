@@ -1,7 +1,7 @@
 package io.quorlite.agent.cli;
 
 import io.quorlite.agent.cli.common.AgentCommand;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.agent.node.ExitCode;
 import picocli.AutoComplete;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;

@@ -2,7 +2,7 @@ package io.quorlite.agent.cli;
 
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.help.ReferencePage;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.agent.node.ExitCode;
 import java.util.Map;
 import picocli.CommandLine.Command;
 

@@ -12,7 +12,6 @@ import io.quorlite.agent.cli.cluster.MembersCommand;
 import io.quorlite.agent.cli.cluster.TokenCommands;
 import io.quorlite.agent.cli.cluster.UpgradeCommand;
 import io.quorlite.agent.cli.common.HelpOptions;
-import io.quorlite.agent.cli.common.SuggestedCommands;
 import io.quorlite.agent.cli.data.CompactCommand;
 import io.quorlite.agent.cli.data.DefragCommand;
 import io.quorlite.agent.cli.data.EventsCommand;
@@ -33,6 +32,7 @@ import io.quorlite.agent.cli.observe.MonitoringCommand;
 import io.quorlite.agent.cli.observe.StatusCommand;
 import io.quorlite.agent.cli.observe.TopCommand;
 import io.quorlite.agent.cli.observe.UiCommand;
+import io.quorlite.common.internal.Step;
 import java.util.List;
 import java.util.Set;
 import picocli.CommandLine;
@@ -44,7 +44,7 @@ import picocli.CommandLine.Mixin;
  * The root {@code node-agent} command. The help groups its subcommands by their packages, and keeps the order of this
  * class's list.
  */
-@Command(name = SuggestedCommands.PROGRAM)
+@Command(name = Step.PROGRAM)
 public final class NodeAgent {
     private static final List<Sub> COMMANDS = List.of(
             new Sub("demo", DemoCommand.class),

@@ -5,6 +5,7 @@ import io.quorlite.agent.cli.common.StatusTable;
 import io.quorlite.agent.cli.lifecycle.NodeRun;
 import io.quorlite.agent.etcd.EtcdCommand;
 import io.quorlite.agent.node.BackgroundProcess;
+import io.quorlite.agent.node.ExitCode;
 import io.quorlite.agent.support.load.TrainingWorkload;
 import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.node.internal.admin.api.ClusterStatus;
@@ -12,7 +13,7 @@ import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.host.config.SettingKey;
 import io.quorlite.node.internal.setup.NodeSetup;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.http.Json;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -30,7 +31,6 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.function.UnaryOperator;
 
 /**
  * The training run for the JVM's CDS archive or AOT cache. It runs a standalone node with a client, then a cluster, so
@@ -128,7 +128,7 @@ final class TrainingRun {
         ClusterStatus empty = Json.read(
                 "{\"clusterId\":\"0000000000000000\",\"quorum\":{\"voters\":1},\"members\":[],\"alarms\":[],\"warnings\":[]}",
                 ClusterStatus.class);
-        StatusTable.of(empty, false, Instant.now(), Colours.OFF, UnaryOperator.identity());
+        StatusTable.of(empty, false, Instant.now(), Colours.OFF, CharSequence::toString);
     }
 
     private void standaloneNode(int rounds) throws IOException, InterruptedException {
@@ -213,7 +213,7 @@ final class TrainingRun {
 
     private static void requireRunning(Thread node, long deadlineNanos, String problem) {
         if (!node.isAlive() || System.nanoTime() > deadlineNanos) {
-            throw new AgentException(ExitCode.TIMEOUT, "the warm-up node is not running: " + problem);
+            throw new AgentException(ErrorKind.TIMEOUT, "the warm-up node is not running: " + problem);
         }
     }
 
@@ -275,7 +275,7 @@ final class TrainingRun {
         Thread node = start(host);
         String[] ready = {"status", "--wait", "ready", "--data-dir", host.data().toString()};
         long deadlineNanos = deadline();
-        while (execute(new StringWriter(), ready) == ExitCode.UNREACHABLE.number()) { // the admin socket is not up yet
+        while (execute(new StringWriter(), ready) == ErrorKind.UNREACHABLE.number()) { // the admin socket is not up yet
             requireRunning(node, deadlineNanos, "no response from the admin socket in " + host.data());
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }
@@ -285,7 +285,7 @@ final class TrainingRun {
         StringWriter out = new StringWriter();
         int exitCode = execute(out, arguments);
         if (exitCode != ExitCode.OK.number()) {
-            throw new AgentException(ExitCode.of(exitCode), arguments[0] + " failed");
+            throw new AgentException(ErrorKind.of(exitCode), arguments[0] + " failed");
         }
         return out.toString();
     }
@@ -307,7 +307,7 @@ final class TrainingRun {
             throw new UncheckedIOException(e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return ExitCode.TIMEOUT.number();
+            return ErrorKind.TIMEOUT.number();
         }
     }
 

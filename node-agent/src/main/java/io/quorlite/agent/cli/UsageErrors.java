@@ -1,11 +1,13 @@
 package io.quorlite.agent.cli;
 
+import io.quorlite.agent.cli.common.GlobalOptions;
+import io.quorlite.agent.cli.common.SuggestedCommands;
 import io.quorlite.agent.cli.output.Output;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.node.internal.host.config.EtcdSettings;
 import io.quorlite.node.internal.host.config.Spelling;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -98,10 +100,12 @@ final class UsageErrors implements CommandLine.IParameterExceptionHandler {
             hint = (command ? command(word, spec) : option(unmatched))
                     .map(known -> "Did you mean: " + known + "?")
                     .orElse("See: " + spec.qualifiedName() + " --help");
-            hint = EtcdSettings.counterpart(word).orElse(hint);
+            hint = EtcdSettings.counterpart(word)
+                    .map(known -> SuggestedCommands.worded(known, new GlobalOptions(), false))
+                    .orElse(hint);
         }
         if (asksForJson(arguments)) {
-            Output.error(parser.getErr(), new AgentException(ExitCode.USAGE, ExitCode.USAGE.name(), message, hint));
+            Output.error(parser.getErr(), new AgentException(ErrorKind.USAGE, ErrorKind.USAGE.name(), message, hint));
         } else {
             parser.getErr().println(message);
             if (hint.isEmpty()) {
@@ -111,7 +115,7 @@ final class UsageErrors implements CommandLine.IParameterExceptionHandler {
             }
         }
         parser.getErr().flush();
-        return ExitCode.USAGE.number();
+        return ErrorKind.USAGE.number();
     }
 
     private static Optional<String> command(String word, CommandSpec spec) {

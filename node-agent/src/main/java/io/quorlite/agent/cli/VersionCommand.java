@@ -3,8 +3,8 @@ package io.quorlite.agent.cli;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.VersionProvider;
 import io.quorlite.agent.cli.output.OutputForm;
+import io.quorlite.agent.node.ExitCode;
 import io.quorlite.node.internal.host.config.Version;
-import io.quorlite.node.internal.support.error.ExitCode;
 import picocli.CommandLine.Command;
 
 @Command(name = "version")

@@ -1,8 +1,9 @@
 package io.quorlite.agent.cli;
 
 import io.quorlite.agent.cli.common.AgentCommand;
+import io.quorlite.agent.node.ExitCode;
 import io.quorlite.agent.support.load.TrainingWorkload;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -74,7 +75,7 @@ final class WarmUpCommand extends AgentCommand {
         boolean succeeded = (rehearse == null || new TrainingRun(rehearse, false, err()).run(0))
                 && (nodes == null || new TrainingRun(nodes, true, err()).run(rounds))
                 && (commands == null || new TrainingRun(commands, false, err()).runCommands());
-        return succeeded ? ExitCode.OK : ExitCode.INTERNAL_ERROR;
+        return succeeded ? ExitCode.OK : ExitCode.of(ErrorKind.INTERNAL_ERROR);
     }
 
     /**

@@ -7,10 +7,13 @@ import io.quorlite.agent.etcd.flags.EtcdHelp;
 import io.quorlite.agent.etcd.flags.FlagParser;
 import io.quorlite.agent.etcd.flags.FlagValues;
 import io.quorlite.agent.etcd.flags.UnsupportedFlag;
+import io.quorlite.agent.node.ExitCode;
 import io.quorlite.agent.node.RunningNode;
 import io.quorlite.agent.node.lifecycle.StartErrors;
 import io.quorlite.agent.observe.logging.AgentLogging;
 import io.quorlite.agent.observe.logging.LogOutputs;
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.node.internal.host.config.Configuration;
 import io.quorlite.node.internal.host.config.DataFolder;
@@ -20,8 +23,8 @@ import io.quorlite.node.internal.setup.DirectoryStart;
 import io.quorlite.node.internal.setup.DirectorySurvey;
 import io.quorlite.node.internal.setup.StartRefusedException;
 import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.error.ErrorTranslator;
-import io.quorlite.node.internal.support.error.ExitCode;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -48,7 +51,7 @@ public final class EtcdCommand {
         try {
             request = FlagParser.parse(arguments);
         } catch (AgentException e) {
-            err.print(e.text() + "\n" + EtcdHelp.USAGE);
+            err.print(Advice.of(e.text(), "\n" + EtcdHelp.USAGE));
             return 2;
         }
         if (!(request instanceof FlagParser.Request.Run run)) {
@@ -61,8 +64,9 @@ public final class EtcdCommand {
                     ? new Preflight(flags, out).run(environment)
                     : run(flags, environment);
         } catch (StartRefusedException e) {
-            err.println("etcd (Quorlite) did not start: "
-                    + StartErrors.explain(e, NodeLauncher.ETCD_COMMAND).text());
+            err.println(Advice.of(
+                    "etcd (Quorlite) did not start: ",
+                    StartErrors.explain(e, NodeLauncher.ETCD_COMMAND).text()));
             return 1;
         } catch (IOException | InterruptedException | RuntimeException e) {
             boolean expected =
@@ -70,8 +74,9 @@ public final class EtcdCommand {
             if (!expected) {
                 e.printStackTrace(err);
             }
-            err.println("etcd (Quorlite) did not start: "
-                    + ErrorTranslator.toAgentException(e).text());
+            err.println(Advice.of(
+                    "etcd (Quorlite) did not start: ",
+                    ErrorTranslator.toAgentException(e).text()));
             return 1;
         }
     }
@@ -84,10 +89,13 @@ public final class EtcdCommand {
         Configuration configuration = translation.load(folder, environment);
         if (configuration.isSecured()) {
             throw new AgentException(
-                    ExitCode.CONFLICT,
-                    "the node in " + folder.root()
-                            + " uses the certificates of 'node-agent init' or 'join' (tls.mode is"
-                            + " auto). Start it with 'node-agent run', or choose another --data-dir");
+                    ErrorKind.CONFLICT,
+                    Advice.of(
+                            "the node in " + folder.root() + " uses the certificates of '",
+                            Step.of("init"),
+                            "' or 'join' (tls.mode is" + " auto). Start it with '",
+                            Step.of("run"),
+                            "', or choose another --data-dir"));
         }
         AgentLogging.setFormat(configuration);
         AgentLogging.setLevel(configuration);
@@ -111,7 +119,7 @@ public final class EtcdCommand {
                     return again;
                 },
                 frontEnd);
-        return result == ExitCode.OK || DirectorySurvey.of(folder).isRemoved() ? 0 : 1;
+        return result.equals(ExitCode.OK) || DirectorySurvey.of(folder).isRemoved() ? 0 : 1;
     }
 
     static DataFolder folder(FlagValues flags) {
@@ -135,7 +143,7 @@ public final class EtcdCommand {
         translation.warnings().forEach(warning -> log.warn("{}", warning));
         flags.unsupported().forEach((flag, value) -> {
             if (flag.handling() == UnsupportedFlag.Handling.REFUSED && !flag.isOff(value)) {
-                throw new AgentException(ExitCode.USAGE, flag + " is not supported: " + flag.reason());
+                throw new AgentException(ErrorKind.USAGE, flag + " is not supported: " + flag.reason());
             }
             if (flag.handling() == UnsupportedFlag.Handling.IGNORED) {
                 log.info("ignoring {}: {}", flag, flag.reason());

@@ -17,7 +17,7 @@ import io.quorlite.agent.etcd.peer.EtcdPeerPort;
 import io.quorlite.agent.etcd.tls.FileTls;
 import io.quorlite.node.internal.cluster.pki.IpLiteral;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.replication.PeerAddress;
 import io.quorlite.server.internal.grpc.ClientListener;
 import io.quorlite.server.internal.grpc.ClientListener.Protocol;
@@ -223,6 +223,6 @@ record Listeners(List<ClientListener> clients, EtcdPeerPort peers, List<EtcdPeer
     }
 
     private static AgentException usage(String message) {
-        return new AgentException(ExitCode.USAGE, message);
+        return new AgentException(ErrorKind.USAGE, message);
     }
 }

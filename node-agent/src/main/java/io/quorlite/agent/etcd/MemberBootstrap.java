@@ -29,8 +29,8 @@ import io.quorlite.node.internal.host.config.StartNotice;
 import io.quorlite.node.internal.setup.StartAction;
 import io.quorlite.node.internal.setup.StartIntent;
 import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.error.ErrorTranslator;
-import io.quorlite.node.internal.support.error.ExitCode;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.PeerAddress;
 import java.io.IOException;
@@ -84,7 +84,7 @@ record MemberBootstrap(
         }
         flags.unsupported().forEach((flag, value) -> {
             if (flag.handling() == UnsupportedFlag.Handling.REFUSED_AT_BOOTSTRAP && !flag.isOff(value)) {
-                throw new AgentException(ExitCode.USAGE, flag + " is not supported: " + flag.reason());
+                throw new AgentException(ErrorKind.USAGE, flag + " is not supported: " + flag.reason());
             }
         });
         InitialCluster cluster = InitialCluster.of(flags, port.usesTls());
@@ -167,7 +167,7 @@ record MemberBootstrap(
     private static AgentException notAdded(InitialCluster cluster, EtcdPeerPort port) {
         PeerAddress address = cluster.self().peerAddress();
         return new AgentException(
-                ExitCode.CONFLICT,
+                ErrorKind.CONFLICT,
                 "cannot join: the cluster has no member with the peer address " + address
                         + ". Add the member first: etcdctl member add "
                         + cluster.self().name()
@@ -239,7 +239,7 @@ record MemberBootstrap(
             throw notAdded(cluster, port);
         }
         throw new AgentException(
-                ExitCode.UNREACHABLE,
+                ErrorKind.UNREACHABLE,
                 "cannot fetch cluster info from peer urls " + problems + ". With " + INITIAL_CLUSTER_STATE
                         + "=existing, " + INITIAL_CLUSTER + " must name a running member of the cluster");
     }
@@ -249,7 +249,7 @@ record MemberBootstrap(
         if (member.started()) {
             String id = Long.toHexString(member.id());
             throw new AgentException(
-                    ExitCode.CONFLICT,
+                    ErrorKind.CONFLICT,
                     "member " + id + " has already been bootstrapped, but its data directory is empty. Restore the"
                             + " directory, or run 'etcdctl member remove " + id
                             + "' and 'etcdctl member add', and start again. To found a new cluster instead, stop all old members first");

@@ -4,7 +4,7 @@ import io.quorlite.agent.etcd.peer.PeerClient;
 import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.node.internal.cluster.replicas.ClusterListing;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.http.Json;
 import io.quorlite.replication.PeerAddress;
 import java.io.IOException;
@@ -80,7 +80,7 @@ final class PeerListings {
         }
         if (client.isEtcd(peer)) {
             throw new AgentException(
-                    ExitCode.CONFLICT,
+                    ErrorKind.CONFLICT,
                     "the member at " + peer + " runs etcd, and Quorlite cannot share a cluster with etcd members."
                             + " Stop all etcd members, then start Quorlite on each with its data directory");
         }

@@ -32,14 +32,14 @@ import io.quorlite.agent.etcd.tls.FileTls;
 import io.quorlite.agent.etcd.tls.TlsFiles;
 import io.quorlite.agent.etcd.tls.TlsFiles.KeyPairFiles;
 import io.quorlite.agent.etcd.tls.TlsVersions;
+import io.quorlite.common.internal.Pem;
 import io.quorlite.internal.storage.files.DurableFile;
-import io.quorlite.jdbc.session.internal.Pem;
 import io.quorlite.node.internal.cluster.pki.Credentials;
 import io.quorlite.node.internal.cluster.pki.SelfSignedCertificate;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.error.ErrorTranslator;
-import io.quorlite.node.internal.support.error.ExitCode;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
@@ -257,6 +257,6 @@ record TlsOptions(
     }
 
     private static AgentException usage(String message) {
-        return new AgentException(ExitCode.USAGE, message);
+        return new AgentException(ErrorKind.USAGE, message);
     }
 }

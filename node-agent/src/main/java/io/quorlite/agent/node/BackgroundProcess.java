@@ -1,15 +1,16 @@
 package io.quorlite.agent.node;
 
 import io.quorlite.agent.observe.logging.JsonLogLayout;
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.datastore.internal.replication.Impairment;
 import io.quorlite.internal.storage.files.DurableFile;
-import io.quorlite.internal.support.Suggestion;
 import io.quorlite.node.internal.admin.api.NodeStatus;
 import io.quorlite.node.internal.admin.client.AdminClient;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.runtime.DirectoryHolder;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -193,11 +194,13 @@ public final class BackgroundProcess {
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }
         throw new AgentException(
-                ExitCode.TIMEOUT,
+                ErrorKind.TIMEOUT,
                 "TIMEOUT",
                 "The node is not ready after " + limit.toSeconds() + " s: " + last
                         + ". Startup continues in the background.",
-                "Log: " + log + "; to check progress: node-agent status" + Suggestion.dataDir(folder.root()));
+                Advice.of(
+                        "Log: " + log + "; to check progress: ",
+                        Step.of("status").in(folder.root())));
     }
 
     private AgentException startFailure(int exitValue) throws IOException {
@@ -211,7 +214,7 @@ public final class BackgroundProcess {
      * @param log the location of the node's log, for the message
      */
     public static AgentException startFailure(int exitValue, List<String> lines, String log) {
-        ExitCode exitCode = ExitCode.of(exitValue) == ExitCode.OK ? ExitCode.INTERNAL_ERROR : ExitCode.of(exitValue);
+        ErrorKind exitCode = ErrorKind.of(exitValue);
         int exitMessageStart = lines.size();
         while (exitMessageStart > 0
                 && !LOG_LINE.matcher(lines.get(exitMessageStart - 1)).find()) {
@@ -219,7 +222,7 @@ public final class BackgroundProcess {
         }
         // Report only the error message that the process printed on exit. After an internal error, report the preceding
         // log lines too, because they may explain it.
-        if (exitMessageStart < lines.size() && (exitMessageStart == 0 || exitCode != ExitCode.INTERNAL_ERROR)) {
+        if (exitMessageStart < lines.size() && (exitMessageStart == 0 || exitCode != ErrorKind.INTERNAL_ERROR)) {
             String words = String.join("\n", lines.subList(exitMessageStart, lines.size()));
             return new AgentException(
                     exitCode,

@@ -1,10 +1,11 @@
 package io.quorlite.agent.node;
 
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.internal.storage.files.DataFile;
-import io.quorlite.internal.support.Suggestion;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,12 +32,13 @@ final class DirectoryOwner {
         if (another.isPresent()) {
             String owner = another.get();
             throw new AgentException(
-                    ExitCode.REFUSED_UNSAFE,
+                    ErrorKind.REFUSED_UNSAFE,
                     "ANOTHERS_NODE",
                     "Refused: the node in " + folder.root() + " is owned by user " + owner + ". Running it as "
                             + System.getProperty("user.name") + " would create files that the owner cannot open.",
-                    "Run the command as " + owner + ", for example: sudo -u " + owner + " node-agent start"
-                            + Suggestion.dataDir(folder.root()));
+                    Advice.of(
+                            "Run the command as " + owner + ", for example: sudo -u " + owner + " ",
+                            Step.of("start").in(folder.root())));
         }
     }
 

@@ -1,10 +1,10 @@
 package io.quorlite.agent.node;
 
 import io.quorlite.agent.observe.logging.AgentLogging;
+import io.quorlite.common.internal.Step;
 import io.quorlite.internal.raft.snapshot.SnapshotProgress;
 import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.internal.support.LogQueue;
-import io.quorlite.internal.support.Suggestion;
 import io.quorlite.node.internal.admin.api.ClusterStatus;
 import io.quorlite.node.internal.admin.routes.RunningConfiguration;
 import io.quorlite.node.internal.host.config.Configuration;
@@ -18,8 +18,8 @@ import io.quorlite.node.internal.runtime.Node;
 import io.quorlite.node.internal.runtime.NodeSettings;
 import io.quorlite.node.internal.runtime.StartRepair;
 import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.error.ErrorTranslator;
-import io.quorlite.node.internal.support.error.ExitCode;
 import io.quorlite.replication.DiskFullException;
 import io.quorlite.replication.RemovedFromClusterException;
 import io.quorlite.server.internal.grpc.AuditLog;
@@ -160,13 +160,13 @@ public final class RunningNode {
         try {
             ExitCode result = serve();
             // A start can repair the Raft files, but the systemd unit does not restart a node after this exit code.
-            if (result == ExitCode.CORRUPTION && frontEnd == null) {
+            if (result.equals(ExitCode.of(ErrorKind.CORRUPTION)) && frontEnd == null) {
                 LOG.warn("node {} restarts once, to attempt a repair", settings.name());
                 node.close();
                 node = starter.start();
                 result = serve();
             }
-            if (result == ExitCode.CORRUPTION) {
+            if (result.equals(ExitCode.of(ErrorKind.CORRUPTION))) {
                 LOG.error(
                         "the node's data is corrupt. {}",
                         StopAdvice.afterCorruption(new DataFolder(settings.dataDirectory())));
@@ -196,7 +196,7 @@ public final class RunningNode {
             } else if (e.getCause() instanceof ClusterReplacedException replaced) {
                 AgentException error = StopAdvice.replaced(new DataFolder(settings.dataDirectory()), replaced);
                 LOG.error("node {} is stopping: {}", settings.name(), error.getMessage());
-                return error.exitCode();
+                return ExitCode.of(error.kind());
             } else if (e.getCause() instanceof AgentException error) {
                 LOG.error("node {} is stopping: {}", settings.name(), error.getMessage());
             } else if (e.getCause() instanceof DiskFullException) {
@@ -205,7 +205,7 @@ public final class RunningNode {
             } else {
                 LOG.error("node {} is stopping after a fatal error", settings.name(), e.getCause());
             }
-            return ErrorTranslator.exitCode(Objects.requireNonNullElse(e.getCause(), e));
+            return ExitCode.of(ErrorTranslator.kind(Objects.requireNonNullElse(e.getCause(), e)));
         }
     }
 
@@ -238,7 +238,7 @@ public final class RunningNode {
                 settings.name(),
                 STOP_TIMEOUT.toSeconds());
         LogQueue.flush();
-        Runtime.getRuntime().halt(ExitCode.INTERNAL_ERROR.number());
+        Runtime.getRuntime().halt(ErrorKind.INTERNAL_ERROR.number());
     }
 
     /**
@@ -315,9 +315,8 @@ public final class RunningNode {
             return;
         }
         if (!settings.secured() && !settings.arbiter()) {
-            printLine(
-                    "  try it:             etcdctl --endpoints=" + Suggestion.quoted(endpoint) + " put greeting hello");
-            printLine("  for Kubernetes:     kube-apiserver --etcd-servers=" + Suggestion.quoted(url));
+            printLine("  try it:             etcdctl --endpoints=" + Step.quoted(endpoint) + " put greeting hello");
+            printLine("  for Kubernetes:     kube-apiserver --etcd-servers=" + Step.quoted(url));
         }
         printLine("  stop it:            Ctrl-C");
     }

@@ -2,14 +2,37 @@ package io.quorlite.agent.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.agent.cli.common.SuggestedCommands;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import picocli.CommandLine;
 
 class NodeAgentCommandsTest {
+    private static final Pattern STEP = Pattern.compile("Step\\.(?:of\\(|on\\([^,]+,)\\s*\"([^\"]+)\"");
+
     @Test
-    void suggestionsRecognizeEveryCommand() {
-        assertThat(NodeAgent.parser("help").getSubcommands().values())
-                .isNotEmpty()
-                .allMatch(command -> SuggestedCommands.isCommand(command.getCommandName()));
+    void everyStepNamesACommand() throws IOException {
+        Set<String> commands = new TreeSet<>();
+        for (String module : List.of("clients", "datastore-core", "etcd-grpc-shim", "quorlite-node", "node-agent")) {
+            try (Stream<Path> files = Files.walk(Path.of("..", module))) {
+                for (Path file : files.filter(one -> one.toString().matches(".*/src/main/.*\\.java"))
+                        .toList()) {
+                    STEP.matcher(Files.readString(file)).results().forEach(step -> commands.add(step.group(1)));
+                }
+            }
+        }
+        assertThat(commands).contains("recover salvage", "add-node").allSatisfy(command -> {
+            CommandLine parser = NodeAgent.parser("help");
+            for (String word : command.split(" ", -1)) {
+                assertThat(parser.getSubcommands()).as(command).containsKey(word);
+                parser = parser.getSubcommands().get(word);
+            }
+        });
     }
 }

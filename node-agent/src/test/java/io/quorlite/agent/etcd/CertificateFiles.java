@@ -1,6 +1,6 @@
 package io.quorlite.agent.etcd;
 
-import io.quorlite.jdbc.session.internal.Pem;
+import io.quorlite.common.internal.Pem;
 import io.quorlite.node.internal.cluster.pki.IpLiteral;
 import io.quorlite.testing.TestKeys;
 import java.math.BigInteger;

@@ -115,7 +115,7 @@ final class BackgroundProcessTest {
             AgentException refusal = catchThrowableOfType(
                     AgentException.class,
                     () -> background.awaitReady(process, true, Duration.ofMinutes(1), seen -> {}));
-            return refusal.text();
+            return refusal.text().toString();
         } finally {
             if (before == null) {
                 System.clearProperty("node.agent.launcher");

@@ -1,14 +1,12 @@
 package io.quorlite.benchmarks.soak.cluster;
 
-import java.io.File;
+import io.quorlite.testing.ChildProcess;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 
 /**
  * A simulated host with a data directory and an address, on which {@code node-agent} commands run. Only one thread at a
@@ -72,55 +70,22 @@ public final class SoakNode {
     /** Sends SIGKILL and waits for the process to exit. */
     public void kill() throws InterruptedException {
         Optional<ProcessHandle> running = process();
-        running.ifPresent(ProcessHandle::destroyForcibly);
-        awaitEnd(running);
+        if (running.isPresent()) {
+            ChildProcess.kill(running.get());
+        }
     }
 
     /** Stops the node gracefully at the end of a run, and kills it if that takes more than 30 seconds. */
     void end() throws InterruptedException {
         Optional<ProcessHandle> running = process();
-        running.ifPresent(ProcessHandle::destroy);
-        if (!awaitEnd(running)) {
-            kill();
+        if (running.isPresent()) {
+            ChildProcess.stop(running.get(), END_SECONDS_MAX);
         }
-    }
-
-    private static boolean awaitEnd(Optional<ProcessHandle> process) throws InterruptedException {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(END_SECONDS_MAX);
-        while (process.isPresent() && process.get().isAlive()) {
-            if (System.nanoTime() > deadline) {
-                return false;
-            }
-            TimeUnit.MILLISECONDS.sleep(20);
-        }
-        return true;
     }
 
     /** Returns the node's process, or empty if it is not running. */
     public Optional<ProcessHandle> process() {
-        try {
-            String pid = Files.readString(directory().resolve("run/pid")).strip();
-            return pid.isEmpty()
-                    ? Optional.empty()
-                    : ProcessHandle.of(Long.parseLong(pid))
-                            .filter(ProcessHandle::isAlive)
-                            .filter(this::isNode);
-        } catch (IOException none) {
-            return Optional.empty();
-        }
-    }
-
-    /**
-     * Returns whether the process is this node, because the PID that a killed node left behind may have been reused.
-     */
-    private boolean isNode(ProcessHandle process) {
-        try { // ProcessHandle.Info has only the first 4,096 bytes, which a release archive's class path fills
-            byte[] commandLine = Files.readAllBytes(Path.of("/proc/" + process.pid() + "/cmdline"));
-            return new String(commandLine, StandardCharsets.UTF_8)
-                    .contains(directory().toString());
-        } catch (IOException exited) {
-            return false;
-        }
+        return ChildProcess.nodeIn(directory());
     }
 
     /** Runs a {@code node-agent} command on this node's data directory and returns its output. */
@@ -128,24 +93,9 @@ public final class SoakNode {
         List<String> command = new ArrayList<>(List.of(launcher.toString()));
         command.addAll(List.of(arguments));
         command.addAll(List.of("--data-dir", directory().toString()));
-        Path output =
-                // a file, because a node started by the command would keep a pipe open
-                folder.resolve(name + "-command.txt");
-        ProcessBuilder builder = new ProcessBuilder(command)
-                .redirectInput(new File("/dev/null"))
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile());
-        builder.environment().merge(JVM_OPTIONS, jvmOptions, (given, own) -> given + " " + own);
-        Process process = builder.start();
-        if (!process.waitFor(COMMAND_SECONDS_MAX, TimeUnit.SECONDS)) {
-            process.destroyForcibly();
-            throw new IOException(
-                    name + ": " + String.join(" ", arguments) + " timed out:\n" + Files.readString(output));
-        }
-        if (process.exitValue() != 0) {
-            throw new IOException(name + ": " + String.join(" ", arguments) + " exited with code " + process.exitValue()
-                    + ":\n" + Files.readString(output));
-        }
-        return Files.readString(output);
+        Path output = folder.resolve(name + "-command.txt");
+        String options = (System.getenv().getOrDefault(JVM_OPTIONS, "") + " " + jvmOptions).strip();
+        return ChildProcess.start(command, Map.of(JVM_OPTIONS, options), output, output)
+                .awaitSuccess(COMMAND_SECONDS_MAX);
     }
 }

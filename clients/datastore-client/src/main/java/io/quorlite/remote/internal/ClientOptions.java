@@ -1,10 +1,10 @@
 package io.quorlite.remote.internal;
 
+import io.quorlite.common.internal.Pem;
+import io.quorlite.common.internal.TlsContexts;
 import io.quorlite.jdbc.session.Condition;
 import io.quorlite.jdbc.session.SessionException;
 import io.quorlite.jdbc.session.internal.DatabaseUrl;
-import io.quorlite.jdbc.session.internal.Pem;
-import io.quorlite.jdbc.session.internal.TlsContexts;
 import java.io.File;
 import java.io.IOException;
 import java.security.GeneralSecurityException;

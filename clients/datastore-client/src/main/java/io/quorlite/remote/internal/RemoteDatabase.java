@@ -1,5 +1,6 @@
 package io.quorlite.remote.internal;
 
+import io.quorlite.common.internal.Step;
 import io.quorlite.jdbc.session.Condition;
 import io.quorlite.jdbc.session.Session;
 import io.quorlite.jdbc.session.SessionException;
@@ -127,7 +128,7 @@ public final class RemoteDatabase implements CreatingSource {
             throw new SessionException(
                     Condition.NO_DATABASE,
                     e.getMessage() + "; check the name in the URL. To create the database, add create=true to the URL,"
-                            + " or run: node-agent sql --create " + database);
+                            + " or run: " + Step.of("sql", "--create " + database));
         }
     }
 

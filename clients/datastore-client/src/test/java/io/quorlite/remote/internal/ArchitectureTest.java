@@ -25,6 +25,7 @@ class ArchitectureTest {
             .onlyDependOnClassesThat(resideInAnyPackage(
                     "io.quorlite.remote..",
                     "io.quorlite.jdbc.session",
+                    "io.quorlite.common.internal",
                     "io.quorlite.jdbc.session.internal",
                     "io.quorlite.jdbc.session.internal.remote",
                     "java..",

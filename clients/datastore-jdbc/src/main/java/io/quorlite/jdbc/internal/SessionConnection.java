@@ -1,5 +1,6 @@
 package io.quorlite.jdbc.internal;
 
+import io.quorlite.common.internal.Step;
 import io.quorlite.jdbc.internal.value.SqlExceptions;
 import io.quorlite.jdbc.session.Condition;
 import io.quorlite.jdbc.session.Request;
@@ -58,7 +59,7 @@ public final class SessionConnection implements Connection {
             throw SqlExceptions.of(
                     Condition.DATE_CLASS,
                     "the dialect needs dates in the default form, utc, but the connection names another form. Convert"
-                            + " the database with 'node-agent sql convert-dates' (with the Spring Boot starter:"
+                            + " the database with '" + Step.of("sql convert-dates") + "' (with the Spring Boot starter:"
                             + " quorlite.convert-dates), and remove the options date_class, date_precision and"
                             + " date_string_format");
         }

@@ -1,6 +1,6 @@
 package io.quorlite.jdbc.internal;
 
-import io.quorlite.jdbc.session.internal.ThreadTag;
+import io.quorlite.common.internal.ThreadTag;
 import java.util.Map;
 import java.util.WeakHashMap;
 

@@ -1,5 +1,6 @@
 package io.quorlite.jdbc.internal;
 
+import io.quorlite.common.internal.ThreadTag;
 import io.quorlite.jdbc.internal.value.SqlExceptions;
 import io.quorlite.jdbc.session.Condition;
 import io.quorlite.jdbc.session.Description;
@@ -13,7 +14,6 @@ import io.quorlite.jdbc.session.Transaction;
 import io.quorlite.jdbc.session.internal.DriverPragma;
 import io.quorlite.jdbc.session.internal.RequestEffects;
 import io.quorlite.jdbc.session.internal.SqlText;
-import io.quorlite.jdbc.session.internal.ThreadTag;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,6 +4,7 @@ package io.quorlite.jdbc.session;
 public final class SessionException extends Exception {
     private final String sqlState;
     private final int code;
+    private final boolean leaderChange;
 
     /**
      * Creates an exception from a raw SQLState, as received over the network. A newer server may send a state that
@@ -12,7 +13,12 @@ public final class SessionException extends Exception {
      * @param code SQLite's primary result code; 0 if the failure has none
      */
     public SessionException(String sqlState, int code, String message) {
+        this(sqlState, code, message, false);
+    }
+
+    private SessionException(String sqlState, int code, String message, boolean leaderChange) {
         super(message);
+        this.leaderChange = leaderChange;
         this.sqlState = sqlState;
         this.code = code;
     }
@@ -24,6 +30,16 @@ public final class SessionException extends Exception {
     /** Creates the exception for an SQLite error with a primary or extended result code. */
     public static SessionException ofSqlite(int resultCode, String message) {
         return new SessionException(Condition.of(resultCode).sqlState(), resultCode & 0xff, message);
+    }
+
+    /** Creates the exception for a transaction that a leader change has rolled back. */
+    public static SessionException ofLeaderChange(String message) {
+        return new SessionException(Condition.CONFLICT.sqlState(), Condition.CONFLICT.code(), message, true);
+    }
+
+    /** Returns whether this is a conflict that a leader change has caused. */
+    public boolean isLeaderChange() {
+        return leaderChange;
     }
 
     public String sqlState() {

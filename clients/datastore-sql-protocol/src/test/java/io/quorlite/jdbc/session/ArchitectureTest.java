@@ -14,7 +14,9 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import org.jspecify.annotations.NullMarked;
 
-@AnalyzeClasses(packages = "io.quorlite.jdbc.session", importOptions = ImportOption.DoNotIncludeTests.class)
+@AnalyzeClasses(
+        packages = {"io.quorlite.jdbc.session", "io.quorlite.common"},
+        importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
     /** gRPC is an optional dependency, because applications that use only the driver do not have it. */
     @ArchTest
@@ -24,11 +26,19 @@ class ArchitectureTest {
             .should()
             .onlyDependOnClassesThat(resideInAnyPackage(
                     "io.quorlite.jdbc.session",
+                    "io.quorlite.common.internal",
                     "io.quorlite.jdbc.session.internal",
                     "io.quorlite.jdbc.session.internal.remote",
                     "java..",
                     "javax.net.ssl..",
                     "org.jspecify.."));
+
+    @ArchTest
+    static final ArchRule commonCodeKnowsNothingOfSessions = noClasses()
+            .that()
+            .resideInAPackage("io.quorlite.common..")
+            .should()
+            .dependOnClassesThat(resideInAPackage("io.quorlite.jdbc.."));
 
     @ArchTest
     static final ArchRule sessionsDoNotDependOnJdbc =

@@ -1,11 +1,11 @@
 package io.quorlite.jdbc.session;
 
+import io.quorlite.common.internal.Utf8;
 import io.quorlite.jdbc.session.Results.Result;
 import io.quorlite.jdbc.session.Results.Rows;
 import io.quorlite.jdbc.session.internal.DecimalText;
 import io.quorlite.jdbc.session.internal.SqlText;
 import io.quorlite.jdbc.session.internal.SqlTokens;
-import io.quorlite.jdbc.session.internal.Utf8;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;

@@ -1,12 +1,12 @@
 package io.quorlite.datastore.internal.auth;
 
+import io.quorlite.common.internal.HeapBudget;
 import io.quorlite.internal.auth.AuthRecords;
 import io.quorlite.internal.auth.AuthRole;
 import io.quorlite.internal.auth.AuthSetting;
 import io.quorlite.internal.auth.NameEscaping;
 import io.quorlite.internal.auth.User;
 import io.quorlite.internal.auth.User.Grant;
-import io.quorlite.jdbc.session.internal.HeapBudget;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.system.SystemRecord;
 import java.util.ArrayList;

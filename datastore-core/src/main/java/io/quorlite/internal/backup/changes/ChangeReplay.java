@@ -2,6 +2,7 @@ package io.quorlite.internal.backup.changes;
 
 import io.quorlite.backup.Backup;
 import io.quorlite.backup.DamagedBackupException;
+import io.quorlite.common.internal.LargeStack;
 import io.quorlite.internal.backup.BackupFiles;
 import io.quorlite.internal.backup.changes.ChangeFormat.Origin;
 import io.quorlite.internal.backup.changes.ChangeFormat.TimedEntry;
@@ -13,7 +14,6 @@ import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
 import io.quorlite.internal.storage.sqlite.DatabaseCopies;
 import io.quorlite.internal.storage.sqlite.DatabaseFiles;
 import io.quorlite.internal.storage.sqlite.Throttle;
-import io.quorlite.jdbc.session.internal.LargeStack;
 import io.quorlite.system.SystemRecord;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;

@@ -1,6 +1,7 @@
 package io.quorlite.internal.backup.online;
 
 import io.quorlite.backup.Backup;
+import io.quorlite.common.internal.Step;
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.datastore.DatastoreException.Kind;
 import io.quorlite.datastore.ReadLevel;
@@ -97,8 +98,8 @@ public final class BackupCalls {
             BackupFiles.createPrivate(file);
             state.requireService();
             if (snapshots.databaseBytes() > 0) {
-                log.warn(
-                        "a snapshot in etcd's format omits the SQL databases; to back them up, run node-agent backup create");
+                log.warn("a snapshot in etcd's format omits the SQL databases; to back them up, run "
+                        + Step.of("backup create"));
             }
             state.save();
             // On a disk that is already nearly full, requireSpace has admitted this snapshot of a small store.

@@ -111,7 +111,8 @@ public final class LeaseCalls {
 
     private <T> CompletableFuture<T> sendToLeader(LeaseRequest request, Function<byte[], T> decode) {
         byte[] encoded = request.encode();
-        return retries.call(() -> failover.ask(encoded)
+        return retries.call(() -> failover.requests()
+                .ask(encoded)
                 .thenCompose(response -> LeaseRequest.isSuccess(response)
                         ? CompletableFuture.completedFuture(decode.apply(response))
                         : CompletableFuture.failedFuture(LeaderRetries.notLeader())));

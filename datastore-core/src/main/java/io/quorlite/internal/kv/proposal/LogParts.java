@@ -68,14 +68,14 @@ public record LogParts(
             proposer.leaderKnown();
         }
         proposer.expire();
-        failover.tick();
+        failover.requests().tick();
         retries.tick();
     }
 
     /** Makes the outcome of all sent writes unknown, because a snapshot may contain them. */
     public void entriesSkipped() {
         proposer.failSentAsUnknown();
-        failover.entriesSkipped();
+        failover.receipts().entriesSkipped();
     }
 
     /** Compacts the Raft log, retrying while another compaction is in progress. */

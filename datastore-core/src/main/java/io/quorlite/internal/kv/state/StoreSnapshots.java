@@ -1,5 +1,6 @@
 package io.quorlite.internal.kv.state;
 
+import io.quorlite.common.internal.Step;
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.datastore.DatastoreException.Kind;
 import io.quorlite.datastore.internal.replication.Replication.Installation;
@@ -255,7 +256,7 @@ public final class StoreSnapshots {
             String advice = !database.needsSnapshot()
                     ? ""
                     : "; if no other member has it, exclude it from the backup (backup create --without " + name
-                            + "). To repair it, see node-agent status";
+                            + "). To repair it, see " + Step.of("status");
             throw new IOException(
                     "the SQL database " + name + " cannot be copied on this member: " + e.getMessage() + advice, e);
         }

@@ -1,5 +1,6 @@
 package io.quorlite.internal.kvstore.table;
 
+import io.quorlite.common.internal.Step;
 import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
 import io.quorlite.internal.storage.sqlite.DatabaseCopies;
 import io.quorlite.internal.storage.sqlite.DatabaseImage;
@@ -136,7 +137,7 @@ public final class Schema implements Tables<HistoryRowReader> {
         if (version < 1 || version > LOADING) {
             throw new StorageException("the database has the unsupported schema version " + version
                     + "; this release supports versions 1 to " + LOADING
-                    + ". If no newer release has used the file, it is corrupt: node-agent recover salvage");
+                    + ". If no newer release has used the file, it is corrupt: " + Step.of("recover salvage"));
         }
         return version;
     }

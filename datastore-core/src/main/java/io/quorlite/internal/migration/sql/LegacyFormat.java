@@ -1,5 +1,6 @@
 package io.quorlite.internal.migration.sql;
 
+import io.quorlite.common.internal.LargeStack;
 import io.quorlite.internal.command.CommitGroup;
 import io.quorlite.internal.sql.common.CommitGroupPosition;
 import io.quorlite.internal.sql.common.CommitGroupTable;
@@ -7,7 +8,6 @@ import io.quorlite.internal.sql.pages.PageStore;
 import io.quorlite.internal.sql.statement.SqlWriter;
 import io.quorlite.internal.storage.sqlite.DatabaseFiles;
 import io.quorlite.internal.support.Loggers;
-import io.quorlite.jdbc.session.internal.LargeStack;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,5 +1,6 @@
 package io.quorlite.internal.raft.membership;
 
+import io.quorlite.common.internal.Step;
 import io.quorlite.internal.raft.transport.MemberIds;
 import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.replication.CorruptLogException;
@@ -41,7 +42,7 @@ final class AddressMoves {
             }
         } catch (IllegalArgumentException | IndexOutOfBoundsException | CharacterCodingException e) {
             throw new CorruptLogException("the changed addresses in " + file
-                    + " are malformed. Delete the file, and repeat: node-agent recover set-addresses");
+                    + " are malformed. Delete the file, and repeat: " + Step.of("recover set-addresses"));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.quorlite.internal.raft.membership;
 
+import io.quorlite.common.internal.Step;
 import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.sofajraft.entity.LogId;
 import io.quorlite.sofajraft.protobuf.Message;
@@ -22,7 +23,7 @@ public final class AppliedHistory {
     private static final String MARKER = "lost-writes";
     private static final String ADVICE = ". Another member was probably started from an older disk image. This member's"
             + " directory still has those writes; keep a copy. Then remove this member and add it again or, to"
-            + " continue with its data instead, stop the other members and run: node-agent recover force-single";
+            + " continue with its data instead, stop the other members and run: " + Step.of("recover force-single");
 
     private record Applied(long index, long term) {}
 

@@ -1,5 +1,6 @@
 package io.quorlite.internal.raft.membership;
 
+import io.quorlite.common.internal.Step;
 import io.quorlite.internal.raft.state.FatalFailures;
 import io.quorlite.internal.raft.transport.Admission;
 import io.quorlite.internal.raft.transport.PeerKinds;
@@ -162,7 +163,7 @@ public final class Incarnations implements Admission {
                     + ". With its current directory it could overwrite acknowledged writes. Restore the earlier"
                     + " directory, or remove " + name(selfId)
                     + " from the cluster and join it again. If no quorum has the"
-                    + " earlier data, recover from a node that has: node-agent recover"));
+                    + " earlier data, recover from a node that has: " + Step.of("recover")));
         }
         return conflict;
     }

@@ -3,7 +3,7 @@ package io.quorlite.internal.raft.transport;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBufUtil;
 import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
-import io.quorlite.jdbc.session.internal.TlsContexts;
+import io.quorlite.common.internal.TlsContexts;
 import io.quorlite.replication.PeerAddress;
 import io.quorlite.tls.TlsIdentity;
 import java.io.IOException;

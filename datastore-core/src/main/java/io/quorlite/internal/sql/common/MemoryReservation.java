@@ -1,6 +1,6 @@
 package io.quorlite.internal.sql.common;
 
-import io.quorlite.jdbc.session.internal.HeapBudget;
+import io.quorlite.common.internal.HeapBudget;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;

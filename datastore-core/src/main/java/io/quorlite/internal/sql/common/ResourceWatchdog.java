@@ -1,9 +1,9 @@
 package io.quorlite.internal.sql.common;
 
+import io.quorlite.common.internal.HeapBudget;
 import io.quorlite.internal.sql.common.SpaceLedger.Use;
 import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.internal.support.Loggers;
-import io.quorlite.jdbc.session.internal.HeapBudget;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;

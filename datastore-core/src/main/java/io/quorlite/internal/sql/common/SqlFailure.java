@@ -43,12 +43,10 @@ public final class SqlFailure extends Exception {
     /** SQLite's result code {@code SQLITE_FULL}, reported if a statement exceeds the limit on temporary files. */
     static final int NO_SPACE = 13;
 
-    /** The words by which a follower recognizes a conflict that a leader change has caused. All releases use them. */
-    public static final String LEADER_CHANGED = "the leader changed";
-
     private final Kind kind;
     private final int code;
     private final Condition refusal;
+    private boolean leaderChange;
 
     private SqlFailure(Kind kind, int code, String message) {
         this(kind, code, Condition.REFUSED, message);
@@ -93,7 +91,18 @@ public final class SqlFailure extends Exception {
     }
 
     public static SqlFailure leaderChanged() {
-        return conflict(LEADER_CHANGED + "; retry the transaction");
+        return leaderChanged("");
+    }
+
+    /** Returns a conflict that a leader change has caused. A follower of the previous release needs its first words. */
+    public static SqlFailure leaderChanged(String detail) {
+        SqlFailure conflict = conflict("the leader changed" + detail + "; retry the transaction");
+        conflict.leaderChange = true;
+        return conflict;
+    }
+
+    public boolean isLeaderChange() {
+        return leaderChange;
     }
 
     public static SqlFailure unknown() {

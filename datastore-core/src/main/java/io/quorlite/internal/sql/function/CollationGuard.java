@@ -1,8 +1,8 @@
 package io.quorlite.internal.sql.function;
 
+import io.quorlite.common.internal.HeapBudget;
 import io.quorlite.internal.sql.common.SqlFailure;
 import io.quorlite.internal.sql.common.StatementLimits;
-import io.quorlite.jdbc.session.internal.HeapBudget;
 import java.sql.SQLException;
 import java.util.Comparator;
 import java.util.concurrent.atomic.AtomicLong;

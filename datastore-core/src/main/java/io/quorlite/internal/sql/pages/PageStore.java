@@ -1,12 +1,12 @@
 package io.quorlite.internal.sql.pages;
 
+import io.quorlite.common.internal.LargeStack;
 import io.quorlite.internal.sql.common.CommitGroupPosition;
 import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.internal.storage.files.FileModes;
 import io.quorlite.internal.storage.sqlite.DatabaseCopies;
 import io.quorlite.internal.storage.sqlite.DatabaseFiles;
 import io.quorlite.internal.storage.sqlite.StorageException;
-import io.quorlite.jdbc.session.internal.LargeStack;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;

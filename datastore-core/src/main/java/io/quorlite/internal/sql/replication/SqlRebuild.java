@@ -1,5 +1,6 @@
 package io.quorlite.internal.sql.replication;
 
+import io.quorlite.common.internal.Step;
 import io.quorlite.datastore.internal.replication.Replication;
 import io.quorlite.internal.kv.read.AppliedIndex;
 import io.quorlite.internal.kv.state.StoreState;
@@ -138,7 +139,8 @@ public final class SqlRebuild implements AutoCloseable {
         if (!replication.canFetchDatabase()) {
             throw new IOException(
                     databases.paused().isEmpty()
-                            ? "there is no other voter to send a snapshot; stop this node and run: node-agent recover salvage"
+                            ? "there is no other voter to send a snapshot; stop this node and run: "
+                                    + Step.of("recover salvage")
                             : "there is no other voter to send a snapshot; restart this member to replay the missing"
                                     + " writes from its Raft log");
         }

@@ -1,5 +1,6 @@
 package io.quorlite.internal.sql.routing;
 
+import io.quorlite.common.internal.ThreadTag;
 import io.quorlite.internal.sql.common.SqlFailure;
 import io.quorlite.internal.sql.common.WritePermit;
 import io.quorlite.jdbc.session.Condition;
@@ -10,7 +11,6 @@ import io.quorlite.jdbc.session.Results;
 import io.quorlite.jdbc.session.Session;
 import io.quorlite.jdbc.session.SessionException;
 import io.quorlite.jdbc.session.Transaction;
-import io.quorlite.jdbc.session.internal.ThreadTag;
 import io.quorlite.jdbc.session.internal.remote.CallObserver;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;

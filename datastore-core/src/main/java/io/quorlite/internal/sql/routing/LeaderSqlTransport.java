@@ -2,6 +2,7 @@ package io.quorlite.internal.sql.routing;
 
 import io.quorlite.datastore.internal.replication.Replication;
 import io.quorlite.datastore.internal.replication.ReplicationException;
+import io.quorlite.internal.kv.failover.CallReceipts;
 import io.quorlite.internal.kv.failover.Failover;
 import io.quorlite.internal.support.Futures;
 import io.quorlite.jdbc.session.internal.remote.RecoveredOutcome;
@@ -28,7 +29,7 @@ public final class LeaderSqlTransport implements SqlTransport {
     private final long memberId;
     private final int timeoutMillis;
     private final Failover failover;
-    private volatile Failover.@Nullable TrackedCall call;
+    private volatile CallReceipts.@Nullable TrackedCall call;
 
     /**
      * @param memberId this member's id
@@ -51,14 +52,14 @@ public final class LeaderSqlTransport implements SqlTransport {
         callEnded();
         long term = failover.term();
         if (term != 0) {
-            call = failover.track(callId, term);
+            call = failover.receipts().track(callId, term);
         }
         return sendInTerm(term, message);
     }
 
     @Override
     public RecoveredOutcome recoverOutcome() {
-        Failover.TrackedCall lost = call;
+        CallReceipts.TrackedCall lost = call;
         return lost == null
                 ? new RecoveredOutcome.Unknown()
                 : lost.awaitOutcome(TimeUnit.MILLISECONDS.toNanos(timeoutMillis));
@@ -66,7 +67,7 @@ public final class LeaderSqlTransport implements SqlTransport {
 
     @Override
     public void callEnded() {
-        Failover.TrackedCall ended = call;
+        CallReceipts.TrackedCall ended = call;
         call = null;
         if (ended != null) {
             ended.end();
@@ -78,7 +79,8 @@ public final class LeaderSqlTransport implements SqlTransport {
             return CompletableFuture.failedFuture(new SqlTransportException(false, "this member is closed"));
         }
         CompletableFuture<byte[]> reply = new CompletableFuture<>();
-        failover.askSql(new ForwardedSqlRequest(memberId, term, message).encode())
+        failover.requests()
+                .askSql(new ForwardedSqlRequest(memberId, term, message).encode())
                 .whenComplete((response, failure) -> {
                     if (failure == null) {
                         reply.complete(response);

@@ -1,5 +1,6 @@
 package io.quorlite.internal.sql.routing;
 
+import io.quorlite.common.internal.Step;
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.datastore.DatastoreException.Kind;
 import io.quorlite.internal.failure.ExceptionMapper;
@@ -100,9 +101,11 @@ public final class ReplicaExportGuard {
             throw new DatastoreException(
                     Kind.CORRUPT,
                     Files.exists(quarantined)
-                            ? "the database file was corrupt and is kept as " + quarantined
-                                    + ". If the salvage that node-agent status describes cannot repair it, use .recover in the sqlite3 shell on a copy"
-                            : "the database file is missing. If the salvage that node-agent status describes cannot rebuild it, restore the SQL database from a backup");
+                            ? "the database file was corrupt and is kept as " + quarantined + ". If the salvage that "
+                                    + Step.of("status")
+                                    + " describes cannot repair it, use .recover in the sqlite3 shell on a copy"
+                            : "the database file is missing. If the salvage that " + Step.of("status")
+                                    + " describes cannot rebuild it, restore the SQL database from a backup");
         }
     }
 }

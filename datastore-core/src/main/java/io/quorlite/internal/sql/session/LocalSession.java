@@ -225,7 +225,10 @@ public final class LocalSession implements Session {
                 failure.code() == 0
                         ? new SessionException(Condition.TOO_LARGE, message)
                         : SessionException.ofSqlite(failure.code(), message);
-            case CONFLICT, ENDED, NEW_GROUP -> new SessionException(Condition.CONFLICT, message);
+            case CONFLICT, ENDED, NEW_GROUP ->
+                failure.isLeaderChange()
+                        ? SessionException.ofLeaderChange(message)
+                        : new SessionException(Condition.CONFLICT, message);
             case OUTCOME_UNKNOWN -> new SessionException(Condition.OUTCOME_UNKNOWN, message);
             case CANCELLED -> new SessionException(Condition.CANCELLED, message);
             case SUSPECT -> new SessionException(Condition.SUSPECT_STATEMENT, message);

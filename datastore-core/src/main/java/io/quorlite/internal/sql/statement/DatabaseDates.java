@@ -1,5 +1,6 @@
 package io.quorlite.internal.sql.statement;
 
+import io.quorlite.common.internal.Step;
 import io.quorlite.internal.sql.common.SqlFailure;
 import io.quorlite.internal.sql.common.SqliteError;
 import io.quorlite.internal.sql.statement.StatementTraits.Effect;
@@ -130,7 +131,8 @@ public final class DatabaseDates {
         boolean conflicts = traits == (recorded() == Form.UTC ? DUMP_EXPLICIT : DUMP_UTC);
         if (conflicts && hasRows()) {
             throw refused("cannot load the dump, because only one of the dump and this database stores dates in the"
-                    + " form utc. Convert the other's database with 'node-agent sql convert-dates' first. If the dump"
+                    + " form utc. Convert the other's database with '" + Step.of("sql convert-dates")
+                    + "' first. If the dump"
                     + " has no dates, remove its line with " + DUMP_PRAGMA);
         }
     }
@@ -212,7 +214,8 @@ public final class DatabaseDates {
         }
         if (client == Request.Dates.BOUND && form != Form.UTC) {
             throw refused("cannot bind a date, because this database may store its dates in another form than the"
-                    + " default, utc. Either convert the database with 'node-agent sql convert-dates' (with the Spring"
+                    + " default, utc. Either convert the database with '" + Step.of("sql convert-dates")
+                    + "' (with the Spring"
                     + " Boot starter: quorlite.convert-dates), or name its form with the option date_class. Releases up"
                     + " to 0.6 used date_class=integer by default");
         }
@@ -231,7 +234,8 @@ public final class DatabaseDates {
      */
     public static SqlFailure notFinalized() {
         return refused("the database cannot record the form of its dates until the upgrade to 0.7 is finalized"
-                + " ('node-agent upgrade finalize' or Datastore.finalizeUpgrade()). Until then, a connection that binds"
+                + " ('" + Step.of("upgrade finalize")
+                + "' or Datastore.finalizeUpgrade()). Until then, a connection that binds"
                 + " dates must name their form with the option date_class. Release 0.6 used date_class=integer by"
                 + " default");
     }

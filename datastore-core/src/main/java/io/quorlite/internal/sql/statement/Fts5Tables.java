@@ -1,5 +1,6 @@
 package io.quorlite.internal.sql.statement;
 
+import io.quorlite.common.internal.Step;
 import io.quorlite.internal.sql.common.SqlFailure;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -53,12 +54,13 @@ public final class Fts5Tables {
     /** Fails if an uploaded file has such a row. */
     static void rejectImport(Connection file) throws SQLException, SqlFailure {
         if (!read(file).candidates.isEmpty()) {
-            throw refusal("import a file with an FTS5 table", "node-agent sql import");
+            throw refusal(
+                    "import a file with an FTS5 table", Step.of("sql import").toString());
         }
     }
 
     private static SqlFailure firstTableRefusal() {
-        return refusal("create the first FTS5 table of a database", "the statement with node-agent sql");
+        return refusal("create the first FTS5 table of a database", "the statement with " + Step.of("sql"));
     }
 
     private static SqlFailure refusal(String action, String command) {

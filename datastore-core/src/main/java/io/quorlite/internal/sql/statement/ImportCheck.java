@@ -1,5 +1,6 @@
 package io.quorlite.internal.sql.statement;
 
+import io.quorlite.common.internal.LargeStack;
 import io.quorlite.internal.sql.common.SpaceLedger;
 import io.quorlite.internal.sql.common.SqlFailure;
 import io.quorlite.internal.sql.common.SqliteError;
@@ -9,7 +10,6 @@ import io.quorlite.internal.sql.function.SqlExtensions;
 import io.quorlite.internal.storage.sqlite.DatabasePages;
 import io.quorlite.internal.storage.sqlite.SqliteDatabase;
 import io.quorlite.internal.support.Loggers;
-import io.quorlite.jdbc.session.internal.LargeStack;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;

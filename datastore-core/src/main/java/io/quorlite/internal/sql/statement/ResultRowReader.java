@@ -1,8 +1,8 @@
 package io.quorlite.internal.sql.statement;
 
+import io.quorlite.common.internal.Utf8;
 import io.quorlite.internal.sql.common.SessionMemory;
 import io.quorlite.jdbc.session.Column;
-import io.quorlite.jdbc.session.internal.Utf8;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;

@@ -1,5 +1,6 @@
 package io.quorlite.internal.sql.statement;
 
+import io.quorlite.common.internal.LargeStack;
 import io.quorlite.internal.command.SqlStatement.SessionState;
 import io.quorlite.internal.command.SqlValue;
 import io.quorlite.internal.sql.common.ChangeCounter;
@@ -18,7 +19,6 @@ import io.quorlite.internal.sql.function.SqlFunctions;
 import io.quorlite.internal.sql.function.TimeFunction;
 import io.quorlite.jdbc.session.Description;
 import io.quorlite.jdbc.session.Request;
-import io.quorlite.jdbc.session.internal.LargeStack;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.ArrayList;

@@ -1,5 +1,7 @@
 package io.quorlite.internal.sql.statement;
 
+import io.quorlite.common.internal.HeapBudget;
+import io.quorlite.common.internal.LargeStack;
 import io.quorlite.internal.sql.common.ChangeCounter;
 import io.quorlite.internal.sql.common.ProcessUsage;
 import io.quorlite.internal.sql.common.SpaceLedger;
@@ -8,8 +10,6 @@ import io.quorlite.internal.storage.sqlite.ReadConnection;
 import io.quorlite.internal.storage.sqlite.SqliteDatabase;
 import io.quorlite.internal.storage.sqlite.StorageException;
 import io.quorlite.internal.support.Loggers;
-import io.quorlite.jdbc.session.internal.HeapBudget;
-import io.quorlite.jdbc.session.internal.LargeStack;
 import java.sql.SQLException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.quorlite.internal.sql.statement;
 
+import io.quorlite.common.internal.LargeStack;
 import io.quorlite.internal.sql.common.SqlFailure;
-import io.quorlite.jdbc.session.internal.LargeStack;
 import io.quorlite.jdbc.session.internal.SqlTokens;
 import java.sql.Connection;
 import java.sql.SQLException;

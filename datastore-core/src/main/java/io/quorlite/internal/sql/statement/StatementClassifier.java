@@ -1,5 +1,6 @@
 package io.quorlite.internal.sql.statement;
 
+import io.quorlite.common.internal.Step;
 import io.quorlite.internal.sql.common.SqlFailure;
 import io.quorlite.internal.sql.common.SqliteError;
 import io.quorlite.internal.sql.function.TimeFunction;
@@ -336,8 +337,8 @@ final class StatementClassifier {
 
     private static void refuse(StatementAnalysis program) throws SqlFailure {
         if (program.isVacuumInto()) {
-            throw SqlFailure.refused("VACUUM INTO is not supported, because it writes a file outside the database; use"
-                    + " \"node-agent backup\"");
+            throw SqlFailure.refused("VACUUM INTO is not supported, because it writes a file outside the database; run:"
+                    + " " + Step.of("backup create"));
         }
         for (Map.Entry<String, String> refused : REFUSED_FUNCTIONS.entrySet()) {
             if (program.calledFunctions().contains(refused.getKey())) {

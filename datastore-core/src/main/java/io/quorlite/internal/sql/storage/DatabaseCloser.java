@@ -1,9 +1,9 @@
 package io.quorlite.internal.sql.storage;
 
+import io.quorlite.common.internal.LargeStack;
 import io.quorlite.internal.sql.session.OpenSessions;
 import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.internal.support.Loggers;
-import io.quorlite.jdbc.session.internal.LargeStack;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;

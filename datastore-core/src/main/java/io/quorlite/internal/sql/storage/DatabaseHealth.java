@@ -1,5 +1,6 @@
 package io.quorlite.internal.sql.storage;
 
+import io.quorlite.common.internal.Step;
 import io.quorlite.internal.sql.common.SqlFailure;
 import io.quorlite.internal.sql.common.SqliteError;
 import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
@@ -190,7 +191,8 @@ final class DatabaseHealth implements Consumer<Throwable> {
             throw new SqlFailure(
                     SqlFailure.Kind.UNAVAILABLE,
                     "this member's replica of the database is corrupt, incomplete or diverged, and is waiting"
-                            + " for a snapshot; retry on another member, or on a single node run: node-agent recover salvage");
+                            + " for a snapshot; retry on another member, or on a single node run: "
+                            + Step.of("recover salvage"));
         }
     }
 }

@@ -1,11 +1,11 @@
 package io.quorlite.internal.sql.storage;
 
+import io.quorlite.common.internal.LargeStack;
 import io.quorlite.internal.command.CommandCodec;
 import io.quorlite.internal.command.Proposal;
 import io.quorlite.internal.command.SqlEntry;
 import io.quorlite.internal.sql.common.CommitGroupPosition;
 import io.quorlite.internal.sql.storage.SqlDatabase.Environment;
-import io.quorlite.jdbc.session.internal.LargeStack;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.quorlite.internal.sql.storage;
 
+import io.quorlite.common.internal.LargeStack;
 import io.quorlite.internal.command.SqlEntry;
 import io.quorlite.internal.sql.changes.TableChanges;
 import io.quorlite.internal.sql.common.ApplySpace;
@@ -21,7 +22,6 @@ import io.quorlite.internal.storage.sqlite.StorageException;
 import io.quorlite.jdbc.session.Condition;
 import io.quorlite.jdbc.session.Session;
 import io.quorlite.jdbc.session.SessionException;
-import io.quorlite.jdbc.session.internal.LargeStack;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,5 +1,6 @@
 package io.quorlite.internal.sql.storage;
 
+import io.quorlite.common.internal.LargeStack;
 import io.quorlite.internal.sql.common.CommitGroupPosition;
 import io.quorlite.internal.sql.pages.DatabaseHeader;
 import io.quorlite.internal.sql.pages.FlippedBit;
@@ -14,7 +15,6 @@ import io.quorlite.internal.storage.sqlite.Throttle;
 import io.quorlite.internal.storage.sqlite.WalFrames;
 import io.quorlite.internal.storage.sqlite.WalRecovery;
 import io.quorlite.internal.support.Loggers;
-import io.quorlite.jdbc.session.internal.LargeStack;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

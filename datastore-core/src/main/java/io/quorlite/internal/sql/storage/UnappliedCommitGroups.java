@@ -1,8 +1,8 @@
 package io.quorlite.internal.sql.storage;
 
+import io.quorlite.common.internal.HeapBudget;
 import io.quorlite.internal.command.SqlEntry;
 import io.quorlite.internal.support.Loggers;
-import io.quorlite.jdbc.session.internal.HeapBudget;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;

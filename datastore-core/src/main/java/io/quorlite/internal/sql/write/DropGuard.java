@@ -1,5 +1,6 @@
 package io.quorlite.internal.sql.write;
 
+import io.quorlite.common.internal.Step;
 import io.quorlite.internal.command.SqlValue;
 import io.quorlite.internal.sql.common.SqlFailure;
 import io.quorlite.internal.sql.statement.ReservedNames;
@@ -37,7 +38,8 @@ final class DropGuard {
             "Quorlite enforces foreign keys by default, unlike SQLite. To rebuild a table, run"
                     + " PRAGMA quorlite_foreign_keys=OFF before the transaction's first write, and"
                     + " PRAGMA quorlite_foreign_keys=ON after the rebuild. That setting belongs to the database, so"
-                    + " 'node-agent sql' can run the pragmas if your client rejects them, as libSQL's Python client does;"
+                    + " '" + Step.of("sql")
+                    + "' can run the pragmas if your client rejects them, as libSQL's Python client does;"
                     + " foreign_keys=off in a JDBC URL applies to one connection";
 
     private static final String RENAME_ADVICE = ". If the rebuild begins with a rename, as in Liquibase, also set"

@@ -1,5 +1,6 @@
 package io.quorlite.internal.sql.write;
 
+import io.quorlite.common.internal.Step;
 import io.quorlite.internal.sql.common.SqlFailure;
 import io.quorlite.internal.sql.statement.DatabaseDates;
 import io.quorlite.internal.sql.statement.StatementTraits;
@@ -190,8 +191,9 @@ final class DumpGuard {
                         + " and would then compare wrongly. In hand-written SQL, write a timestamp as '2020-01-31 23:30:15' or"
                         + " '2020-01-31 23:30:15.500'. For a dump, run 'PRAGMA " + DatabaseDates.PRAGMA
                         + " = explicit' in a"
-                        + " new database, load the dump there, and convert that database with 'node-agent sql"
-                        + " convert-dates'; its .dump then loads here. If the rows need no conversion, insert them in a"
+                        + " new database, load the dump there, and convert that database with '"
+                        + Step.of("sql convert-dates")
+                        + "'; its .dump then loads here. If the rows need no conversion, insert them in a"
                         + " transaction that starts with 'PRAGMA " + DatabaseDates.DUMP_PRAGMA + " = utc'");
     }
 }

@@ -1,5 +1,6 @@
 package io.quorlite.internal.sql.write;
 
+import io.quorlite.common.internal.LargeStack;
 import io.quorlite.internal.command.SqlEntry;
 import io.quorlite.internal.migration.sql.LegacyFormat;
 import io.quorlite.internal.sql.common.CommitGroupPosition;
@@ -10,7 +11,6 @@ import io.quorlite.internal.sql.pages.PageCapture;
 import io.quorlite.internal.sql.pages.PageChecksums;
 import io.quorlite.internal.sql.pages.PageStore;
 import io.quorlite.internal.sql.statement.SqlWriter;
-import io.quorlite.jdbc.session.internal.LargeStack;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

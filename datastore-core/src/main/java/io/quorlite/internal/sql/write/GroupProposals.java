@@ -1,11 +1,11 @@
 package io.quorlite.internal.sql.write;
 
+import io.quorlite.common.internal.LargeStack;
 import io.quorlite.internal.command.PageChunk;
 import io.quorlite.internal.command.SqlEntry;
 import io.quorlite.internal.sql.common.SqlFailure;
 import io.quorlite.internal.sql.common.SqliteError;
 import io.quorlite.internal.storage.sqlite.StorageException;
-import io.quorlite.jdbc.session.internal.LargeStack;
 import java.sql.SQLException;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;

@@ -1,5 +1,6 @@
 package io.quorlite.internal.sql.write;
 
+import io.quorlite.common.internal.LargeStack;
 import io.quorlite.internal.command.CommitReceipt;
 import io.quorlite.internal.command.SqlStatement.SessionState;
 import io.quorlite.internal.command.SqlValue;
@@ -15,7 +16,6 @@ import io.quorlite.internal.sql.statement.StatementTraits;
 import io.quorlite.internal.sql.write.ScheduledTransaction.Call;
 import io.quorlite.internal.storage.sqlite.StorageException;
 import io.quorlite.jdbc.session.Description;
-import io.quorlite.jdbc.session.internal.LargeStack;
 import io.quorlite.jdbc.session.internal.SqlTokens;
 import java.nio.file.Path;
 import java.sql.SQLException;

@@ -1,12 +1,12 @@
 package io.quorlite.internal.sql.write;
 
+import io.quorlite.common.internal.LargeStack;
 import io.quorlite.internal.command.CommitReceipt;
 import io.quorlite.internal.sql.common.CommitGroupPosition;
 import io.quorlite.internal.sql.common.SessionMemory;
 import io.quorlite.internal.sql.common.SqlFailure;
 import io.quorlite.internal.sql.pages.FileImage;
 import io.quorlite.internal.sql.statement.SqlWriter;
-import io.quorlite.jdbc.session.internal.LargeStack;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;

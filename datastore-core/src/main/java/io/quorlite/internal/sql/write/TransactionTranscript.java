@@ -1,5 +1,6 @@
 package io.quorlite.internal.sql.write;
 
+import io.quorlite.common.internal.HeapBudget;
 import io.quorlite.internal.command.SqlStatement;
 import io.quorlite.internal.command.SqlStatement.SessionState;
 import io.quorlite.internal.command.SqlValue;
@@ -14,7 +15,6 @@ import io.quorlite.internal.sql.statement.SqlResult;
 import io.quorlite.internal.sql.statement.StatementExecutor;
 import io.quorlite.internal.sql.statement.StatementTraits;
 import io.quorlite.jdbc.session.Request;
-import io.quorlite.jdbc.session.internal.HeapBudget;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;

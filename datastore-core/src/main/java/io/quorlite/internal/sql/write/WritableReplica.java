@@ -1,5 +1,6 @@
 package io.quorlite.internal.sql.write;
 
+import io.quorlite.common.internal.LargeStack;
 import io.quorlite.internal.command.CommitGroup;
 import io.quorlite.internal.command.PageChunk;
 import io.quorlite.internal.command.SqlEntry;
@@ -27,7 +28,6 @@ import io.quorlite.internal.storage.sqlite.DatabaseFiles;
 import io.quorlite.internal.storage.sqlite.ReadConnection;
 import io.quorlite.internal.storage.sqlite.SqliteDatabase;
 import io.quorlite.internal.storage.sqlite.StorageException;
-import io.quorlite.jdbc.session.internal.LargeStack;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

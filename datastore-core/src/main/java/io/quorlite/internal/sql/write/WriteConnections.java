@@ -1,8 +1,8 @@
 package io.quorlite.internal.sql.write;
 
+import io.quorlite.common.internal.LargeStack;
 import io.quorlite.internal.sql.common.SqlFailure;
 import io.quorlite.internal.sql.statement.SqlWriter;
-import io.quorlite.jdbc.session.internal.LargeStack;
 import java.sql.SQLException;
 import java.util.HashSet;
 import java.util.List;

@@ -389,8 +389,7 @@ final class WriteState {
             return own;
         }
         // Fail the clients now: their group cannot commit, even if applying the other leader's group fails.
-        failOpenGroup(SqlFailure.conflict(SqlFailure.LEADER_CHANGED
-                + ", and another leader's transaction committed first; retry the transaction"));
+        failOpenGroup(SqlFailure.leaderChanged(", and another leader's transaction committed first"));
         lastForeignSequence = last.sequence();
         proposals.forget();
         if (!use.takeOver()) {

@@ -1,7 +1,7 @@
 package io.quorlite.internal.sql.write;
 
+import io.quorlite.common.internal.LargeStack;
 import io.quorlite.internal.storage.sqlite.StorageException;
-import io.quorlite.jdbc.session.internal.LargeStack;
 import java.sql.SQLException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;

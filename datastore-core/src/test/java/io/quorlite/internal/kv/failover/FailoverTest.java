@@ -25,25 +25,25 @@ class FailoverTest {
     @Test
     void abandonsRequestsOnlyForAnotherLeader() {
         failover.leaderChanged(1, 3);
-        CompletableFuture<byte[]> renewal = failover.ask(new byte[0]);
-        CompletableFuture<byte[]> sql = failover.askSql(new byte[0]);
+        CompletableFuture<byte[]> renewal = failover.requests().ask(new byte[0]);
+        CompletableFuture<byte[]> sql = failover.requests().askSql(new byte[0]);
         failover.leaderChanged(0, 4);
-        failover.tick();
+        failover.requests().tick();
         assertThat(renewal).isNotDone();
 
         failover.leaderChanged(2, 4);
-        failover.tick();
+        failover.requests().tick();
         assertThat(renewal).isCompletedExceptionally();
         assertThat(sql).isNotDone();
 
-        now = Failover.SQL_GRACE_NANOS;
-        failover.tick();
+        now = ForwardedRequests.SQL_GRACE_NANOS;
+        failover.requests().tick();
         assertThat(sql).isCompletedExceptionally();
     }
 
     @Test
     void missingReceiptProvesFailureOnlyAfterEntryOfLaterTerm() {
-        Failover.TrackedCall call = failover.track(5, 3);
+        CallReceipts.TrackedCall call = failover.receipts().track(5, 3);
         failover.leaderChanged(2, 4);
         failover.applied(3);
         assertThat(call.awaitOutcome(0)).isEqualTo(new RecoveredOutcome.Unknown());
@@ -59,14 +59,14 @@ class FailoverTest {
                 DatastoreConfig.builder(temp.resolve("data")).build(),
                 (config, identity, directory) -> new ScriptedReplication())) {
             MemberNode node = DatastoreAccess.node(store);
-            Failover.TrackedCall call = node.log().failover().track(5, 3);
+            CallReceipts.TrackedCall call = node.log().failover().receipts().track(5, 3);
             node.replica().copyTo(temp.resolve("snapshot"));
 
             node.replica().install(temp.resolve("snapshot"));
             node.replica().apply(List.of(new CommittedEntry(1, 4, new byte[0])));
 
             assertThat(call.awaitOutcome(0)).isEqualTo(new RecoveredOutcome.Unknown());
-            assertThat(node.log().failover().track(7, 3).awaitOutcome(0))
+            assertThat(node.log().failover().receipts().track(7, 3).awaitOutcome(0))
                     .isEqualTo(new RecoveredOutcome.NotCommitted());
         }
     }
@@ -79,7 +79,7 @@ class FailoverTest {
                 .isFalse();
         assertThat(failover.mayRepeat(new SessionException(Condition.CONFLICT, "lock timeout"), 4))
                 .isFalse();
-        assertThat(failover.mayRepeat(new SessionException(Condition.CONFLICT, "the leader changed"), 4))
+        assertThat(failover.mayRepeat(SessionException.ofLeaderChange("deposed"), 4))
                 .isTrue();
     }
 }

@@ -3,10 +3,10 @@ package io.quorlite.internal.sql.function;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorlite.common.internal.LargeStack;
 import io.quorlite.internal.sql.common.SqlFailure;
 import io.quorlite.internal.sql.function.RegexpCompiler.Compiled;
 import io.quorlite.internal.sql.function.RegexpCompiler.Reservation;
-import io.quorlite.jdbc.session.internal.LargeStack;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.JdkSensitive;
 import io.quorlite.testing.Seeds;

@@ -3,6 +3,7 @@ package io.quorlite.internal.sql.routing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorlite.common.internal.ThreadTag;
 import io.quorlite.datastore.DatastoreAccess;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.internal.MemberStore;
@@ -14,7 +15,6 @@ import io.quorlite.jdbc.session.Results;
 import io.quorlite.jdbc.session.Session;
 import io.quorlite.jdbc.session.SessionException;
 import io.quorlite.jdbc.session.Transaction;
-import io.quorlite.jdbc.session.internal.ThreadTag;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.Polling;
 import java.nio.file.Path;

@@ -97,7 +97,7 @@ class StatementClassifierTest {
     @CsvSource(delimiter = '|', textBlock = """
         ATTACH 'x' AS y                        | ATTACH is not replicated; open the other database by its own JDBC URL
         DETACH y                               | DETACH is not replicated; open the other database by its own JDBC URL
-        VACUUM INTO 'x'                        | VACUUM INTO is not supported, because it writes a file outside the database; use "node-agent backup"
+        VACUUM INTO 'x'                        | VACUUM INTO is not supported, because it writes a file outside the database; run: node-agent backup create
         SELECT load_extension('x')             | load_extension() is not supported, because it would run native code
         PRAGMA temp_store_directory = '/x'     | PRAGMA temp_store_directory is not supported
         PRAGMA schema_version = 2147483647     | PRAGMA schema_version needs a number from 0 to 999999999

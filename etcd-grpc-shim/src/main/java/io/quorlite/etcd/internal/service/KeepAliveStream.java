@@ -2,11 +2,11 @@ package io.quorlite.etcd.internal.service;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.quorlite.common.internal.HeapBudget;
 import io.quorlite.etcd.internal.codec.StatusMapper;
 import io.quorlite.etcd.proto.rpc.LeaseKeepAliveRequest;
 import io.quorlite.etcd.proto.rpc.LeaseKeepAliveResponse;
 import io.quorlite.etcd.proto.rpc.ResponseHeader;
-import io.quorlite.jdbc.session.internal.HeapBudget;
 import io.quorlite.server.internal.grpc.UnaryReplies;
 import java.util.ArrayDeque;
 import java.util.Queue;

@@ -5,6 +5,7 @@ import io.grpc.Status;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.quorlite.common.internal.Step;
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.datastore.DatastoreStatus;
 import io.quorlite.datastore.ReadLevel;
@@ -215,7 +216,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
             throw Status.FAILED_PRECONDITION
                     .withDescription("cannot save a snapshot, because this member may lack acknowledged writes: "
                             + Futures.unwrap(e).getMessage() + ". Use a member that has a quorum. To save this member's"
-                            + " data anyway, run on its host: node-agent backup create --format etcd --stale")
+                            + " data anyway, run on its host: " + Step.of("backup create", "--format etcd --stale"))
                     .asRuntimeException();
         }
         return store.openEtcdSnapshot(ReadLevel.LINEARIZABLE);

@@ -8,7 +8,7 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.util.internal.PlatformDependent;
-import io.quorlite.jdbc.session.internal.HeapBudget;
+import io.quorlite.common.internal.HeapBudget;
 import io.quorlite.server.internal.flow.AcceptLimit;
 import io.quorlite.server.internal.flow.ErrorStatuses;
 import io.quorlite.server.internal.flow.ReachedLimits;

@@ -1,5 +1,6 @@
 package io.quorlite.server.internal.hrana;
 
+import io.quorlite.common.internal.Step;
 import io.quorlite.jdbc.session.Condition;
 import io.quorlite.server.internal.sql.AuthorizedSession;
 import io.quorlite.server.internal.sql.SqlObserver;
@@ -28,10 +29,10 @@ public record HranaCaller(String identity, SqlPermissions permissions, SqlObserv
         }
         return authentication
                 .join()
-                .orElseThrow(
-                        () -> new HranaException(
-                                "UNAUTHORIZED",
-                                "the bearer token is missing, unknown, expired or revoked; to create one: node-agent sql token create DATABASE"));
+                .orElseThrow(() -> new HranaException(
+                        "UNAUTHORIZED",
+                        "the bearer token is missing, unknown, expired or revoked; to create one: "
+                                + Step.of("sql token create", "DATABASE")));
     }
 
     void requireAccess(String database) throws HranaException {

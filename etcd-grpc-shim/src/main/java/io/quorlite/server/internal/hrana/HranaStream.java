@@ -1,5 +1,6 @@
 package io.quorlite.server.internal.hrana;
 
+import io.quorlite.common.internal.Step;
 import io.quorlite.jdbc.session.Condition;
 import io.quorlite.jdbc.session.SessionException;
 import io.quorlite.jdbc.session.internal.remote.SessionHost;
@@ -98,7 +99,7 @@ final class HranaStream {
                 throw e.is(Condition.NO_DATABASE)
                         ? HranaException.of(
                                 Condition.NO_DATABASE,
-                                e.getMessage() + "; to create it: node-agent sql --create " + database)
+                                e.getMessage() + "; to create it: " + Step.of("sql", "--create " + database))
                         : HranaException.of(e);
             }
             session = open;

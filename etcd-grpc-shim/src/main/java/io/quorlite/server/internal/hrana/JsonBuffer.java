@@ -2,6 +2,7 @@ package io.quorlite.server.internal.hrana;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.gson.JsonPrimitive;
 import io.quorlite.jdbc.session.Column;
 import io.quorlite.jdbc.session.Condition;
 import io.quorlite.jdbc.session.internal.remote.SessionHost;
@@ -12,7 +13,6 @@ import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Deque;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -65,22 +65,14 @@ final class JsonBuffer implements AutoCloseable {
             return raw("null");
         }
         raw("\"");
-        byte[] bytes = text.getBytes(UTF_8);
-        int copied = 0;
-        for (int i = 0; i < bytes.length; i++) {
-            byte octet = bytes[i];
-            if (octet == '"' || octet == '\\' || octet >= 0 && octet < ' ') {
-                put(bytes, copied, i);
-                raw(
-                        octet >= ' '
-                                ? "\\" + (char) octet
-                                : octet == '\n'
-                                        ? "\\n"
-                                        : "\\u00" + HexFormat.of().toHexDigits(octet));
-                copied = i + 1;
-            }
+        // An escape has up to six characters, so a long value is escaped in parts.
+        for (int from = 0, to; from < text.length(); from = to) {
+            to = Math.min(text.length(), from + CHUNK_BYTES);
+            to -= to < text.length() && Character.isLowSurrogate(text.charAt(to)) ? 1 : 0;
+            byte[] quoted =
+                    new JsonPrimitive(text.substring(from, to)).toString().getBytes(UTF_8);
+            put(quoted, 1, quoted.length - 1);
         }
-        put(bytes, copied, bytes.length);
         return raw("\"");
     }
 
@@ -103,7 +95,7 @@ final class JsonBuffer implements AutoCloseable {
 
     private JsonBuffer value(@Nullable Object value) {
         if (value instanceof Long integer) {
-            return raw("\"integer\",\"value\":").string(integer.toString());
+            return raw("\"integer\",\"value\":\"" + integer + "\"");
         }
         if (value instanceof Double real) { // JSON lacks infinity, so write 9e999; SQLite never returns NaN
             return raw("\"float\",\"value\":").raw(real.toString().replace("Infinity", "9e999"));

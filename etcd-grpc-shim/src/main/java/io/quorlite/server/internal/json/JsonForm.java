@@ -202,7 +202,7 @@ public final class JsonForm implements HttpEncoding {
     @Override
     public void writeResponse(InputStream message, OutputStream body) throws IOException {
         boolean one = method.getType().serverSendsOneMessage();
-        JsonWriter.write(schema().getOutputType(), message, one ? "" : "{\"result\":", one ? "" : "}\n", body);
+        ProtobufJson.write(schema().getOutputType(), message, one ? "" : "{\"result\":", one ? "" : "}\n", body);
     }
 
     @Override

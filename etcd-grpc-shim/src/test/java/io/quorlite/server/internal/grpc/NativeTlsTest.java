@@ -7,7 +7,7 @@ import io.grpc.netty.shaded.io.netty.buffer.ByteBufAllocator;
 import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
 import io.grpc.netty.shaded.io.netty.channel.embedded.EmbeddedChannel;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
-import io.quorlite.jdbc.session.internal.TlsContexts;
+import io.quorlite.common.internal.TlsContexts;
 import io.quorlite.testing.JdkSensitive;
 import io.quorlite.tls.TestCa;
 import io.quorlite.tls.TlsIdentity;

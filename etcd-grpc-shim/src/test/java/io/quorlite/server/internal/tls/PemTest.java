@@ -3,7 +3,7 @@ package io.quorlite.server.internal.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorlite.jdbc.session.internal.Pem;
+import io.quorlite.common.internal.Pem;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.JdkSensitive;
 import io.quorlite.testing.TestKeys;

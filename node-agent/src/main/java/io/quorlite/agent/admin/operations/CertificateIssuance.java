@@ -1,6 +1,6 @@
 package io.quorlite.agent.admin.operations;
 
-import io.quorlite.jdbc.session.internal.Pem;
+import io.quorlite.common.internal.Pem;
 import io.quorlite.node.internal.admin.client.AdminClient;
 import io.quorlite.node.internal.admin.routes.CertificateOperations.AuthorityStatus;
 import io.quorlite.node.internal.admin.routes.CertificateOperations.CertificatesStatus;
@@ -14,7 +14,7 @@ import io.quorlite.node.internal.cluster.pki.LeafCertificates;
 import io.quorlite.node.internal.cluster.pki.LeafIdentity;
 import io.quorlite.node.internal.cluster.pki.SpkiPin;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -106,7 +106,7 @@ public final class CertificateIssuance {
 
     private AgentException notRenewable(String problem) {
         return new AgentException(
-                ExitCode.CONFLICT,
+                ErrorKind.CONFLICT,
                 "NOT_RENEWABLE",
                 "Cannot renew " + directory.certificateFile() + ": it " + problem + ".",
                 "To issue a new certificate in its place, use --force instead of --renew.");

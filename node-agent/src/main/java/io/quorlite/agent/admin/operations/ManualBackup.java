@@ -13,7 +13,7 @@ import io.quorlite.node.internal.data.backup.format.Packing;
 import io.quorlite.node.internal.host.config.Sizes;
 import io.quorlite.node.internal.host.config.TemporaryDirectory;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.progress.ProgressListener;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -62,7 +62,7 @@ public record ManualBackup(
         // this also detects invalid credentials before the node does any work
         if (catalog.target().find(name).isPresent()) {
             throw new AgentException(
-                    ExitCode.CONFLICT, "FILE_EXISTS", url + " already exists and was not overwritten.", "");
+                    ErrorKind.CONFLICT, "FILE_EXISTS", url + " already exists and was not overwritten.", "");
         }
         try (TemporaryDirectory temporary = TemporaryDirectory.in(TemporaryDirectory.defaultParent())) {
             VerifiedFile verified = create(temporary);

@@ -8,7 +8,7 @@ import io.quorlite.node.internal.admin.routes.DefragRoute.DefragRequest;
 import io.quorlite.node.internal.admin.routes.DefragRoute.DefragResult;
 import io.quorlite.node.internal.host.config.Sizes;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.progress.ProgressListener;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -77,7 +77,7 @@ public record RollingDefragmentation(
                 worked = true;
             } catch (AgentException e) {
                 // a member whose version lacks defragmentation did no work, so no pause is needed
-                worked |= e.exitCode() != ExitCode.VERSION_SKEW;
+                worked |= e.kind() != ErrorKind.VERSION_SKEW;
                 done.add(report(new Member(member.name(), null, null, false, e.getMessage())));
             }
         }

@@ -5,6 +5,7 @@ import io.quorlite.agent.cli.common.BackupSource;
 import io.quorlite.agent.cli.common.GroupCommand;
 import io.quorlite.agent.cli.common.ProgressLines;
 import io.quorlite.agent.cli.common.S3Options;
+import io.quorlite.agent.node.ExitCode;
 import io.quorlite.backup.Backup;
 import io.quorlite.node.internal.cluster.pki.LeafIdentity;
 import io.quorlite.node.internal.data.backup.BackupCatalog;
@@ -15,7 +16,7 @@ import io.quorlite.node.internal.data.backup.targets.S3Settings;
 import io.quorlite.node.internal.data.restore.DecryptedFile;
 import io.quorlite.node.internal.host.config.Sizes;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -81,7 +82,7 @@ public final class BackupCommand extends GroupCommand {
             return BackupCatalog.open(resolved, s3);
         }
         if (!Files.isDirectory(Path.of(location))) {
-            throw new AgentException(ExitCode.USAGE, "NO_DIRECTORY", "Directory " + location + " does not exist.", "");
+            throw new AgentException(ErrorKind.USAGE, "NO_DIRECTORY", "Directory " + location + " does not exist.", "");
         }
         return BackupCatalog.open(location, s3);
     }

@@ -10,6 +10,7 @@ import io.quorlite.agent.cli.common.S3Options;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.cli.output.Terminal;
 import io.quorlite.agent.data.keys.ScratchSpace;
+import io.quorlite.agent.node.ExitCode;
 import io.quorlite.backup.DamagedBackupException;
 import io.quorlite.datastore.DatabaseStatus;
 import io.quorlite.internal.backup.Passphrase;
@@ -25,7 +26,7 @@ import io.quorlite.node.internal.data.backup.targets.S3Location;
 import io.quorlite.node.internal.data.restore.RestoreChanges;
 import io.quorlite.node.internal.host.config.Sizes;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -173,7 +174,7 @@ final class BackupCreateCommand extends AgentCommand {
 
     private static AgentException unencrypted(String cause, String advice) {
         return new AgentException(
-                ExitCode.REFUSED_UNSAFE,
+                ErrorKind.REFUSED_UNSAFE,
                 BackupRoute.ENCRYPTION_REQUIRED,
                 "Refused: the node has backup.passphraseFile, but " + cause + ".",
                 advice + " For a plain backup, add --no-encrypt.");
@@ -181,7 +182,7 @@ final class BackupCreateCommand extends AgentCommand {
 
     private static void reject(boolean invalid, String message) {
         if (invalid) {
-            throw new AgentException(ExitCode.USAGE, message);
+            throw new AgentException(ErrorKind.USAGE, message);
         }
     }
 

@@ -3,9 +3,9 @@ package io.quorlite.agent.cli.backup;
 import io.quorlite.agent.cli.common.AdminClients;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.ProgressLines;
+import io.quorlite.agent.node.ExitCode;
 import io.quorlite.node.internal.admin.routes.ContinuousBackupRoutes;
 import io.quorlite.node.internal.data.backup.continuous.RestoreDrill;
-import io.quorlite.node.internal.support.error.ExitCode;
 import java.time.Duration;
 import picocli.CommandLine.Command;
 

@@ -5,6 +5,7 @@ import io.quorlite.agent.cli.common.S3Options;
 import io.quorlite.agent.cli.common.VersionsOption;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.cli.output.TextTable;
+import io.quorlite.agent.node.ExitCode;
 import io.quorlite.backup.Backup;
 import io.quorlite.node.internal.cluster.pki.LeafIdentity;
 import io.quorlite.node.internal.cluster.settings.SharedSettings;
@@ -18,7 +19,7 @@ import io.quorlite.node.internal.data.backup.targets.BackupTargets;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.host.config.Sizes;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -95,7 +96,7 @@ final class BackupListCommand extends AgentCommand {
         show(entries, spans, searched);
         return entries.stream().allMatch(entry -> entry.problem() == null || entry.archived())
                 ? ExitCode.OK
-                : ExitCode.CORRUPTION;
+                : ExitCode.of(ErrorKind.CORRUPTION);
     }
 
     private List<String> locations() throws IOException {

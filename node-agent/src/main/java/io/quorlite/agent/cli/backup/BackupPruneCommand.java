@@ -5,6 +5,7 @@ import io.quorlite.agent.cli.common.S3Options;
 import io.quorlite.agent.cli.common.SourceProgress;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.data.backup.BackupPruning;
+import io.quorlite.agent.node.ExitCode;
 import io.quorlite.internal.backup.Passphrase;
 import io.quorlite.node.internal.data.backup.BackupCatalog;
 import io.quorlite.node.internal.data.backup.BackupCatalog.Entry;
@@ -12,7 +13,7 @@ import io.quorlite.node.internal.data.backup.BackupInputs;
 import io.quorlite.node.internal.data.backup.BackupSettings;
 import io.quorlite.node.internal.host.config.Sizes;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -69,7 +70,7 @@ final class BackupPruneCommand extends AgentCommand {
     @Override
     public ExitCode execute() throws Exception {
         if (keep < 1) {
-            throw new AgentException(ExitCode.USAGE, "--keep: must be at least 1, not " + keep);
+            throw new AgentException(ErrorKind.USAGE, "--keep: must be at least 1, not " + keep);
         }
         List<Entry> surplus = List.of();
         int stored = 0;
@@ -110,7 +111,7 @@ final class BackupPruneCommand extends AgentCommand {
                     : BackupSettings.of(folder()).passphraseFile();
             if (file == null) {
                 throw new AgentException(
-                        ExitCode.USAGE,
+                        ErrorKind.USAGE,
                         "ENCRYPTED",
                         backup + " is encrypted and cannot be verified, so nothing was deleted.",
                         "Add --passphrase-file FILE, or --trust-encrypted to delete older backups anyway.");

@@ -4,6 +4,7 @@ import io.quorlite.agent.cli.common.AdminClients;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.SuggestedCommands;
 import io.quorlite.agent.cli.output.OutputForm;
+import io.quorlite.agent.node.ExitCode;
 import io.quorlite.node.internal.admin.client.AdminClient;
 import io.quorlite.node.internal.admin.routes.BackupScheduleRoute;
 import io.quorlite.node.internal.admin.routes.BackupScheduleRoute.Change;
@@ -13,7 +14,7 @@ import io.quorlite.node.internal.data.backup.BackupStatus;
 import io.quorlite.node.internal.host.config.DurationText;
 import io.quorlite.node.internal.host.config.Sizes;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
@@ -68,14 +69,14 @@ final class BackupScheduleCommand extends AgentCommand {
         }
         if (every != null && every.matches("[\\d.\\s]*")) {
             throw new AgentException(
-                    ExitCode.USAGE, "--every: '" + every + "' has no unit; use a duration such as 12h or 1d");
+                    ErrorKind.USAGE, "--every: '" + every + "' has no unit; use a duration such as 12h or 1d");
         }
         Duration interval = every == null ? null : DurationText.parse("--every", every, "h");
         if (interval != null && !BackupSettings.isInterval(interval)) {
-            throw new AgentException(ExitCode.USAGE, "--every: must be between 5s and 366d, not " + every);
+            throw new AgentException(ErrorKind.USAGE, "--every: must be between 5s and 366d, not " + every);
         }
         if (interval != null && state == Switch.OFF) {
-            throw new AgentException(ExitCode.USAGE, "--every cannot be combined with 'off'; omit one of them");
+            throw new AgentException(ErrorKind.USAGE, "--every cannot be combined with 'off'; omit one of them");
         }
         Boolean on = state == null ? (interval == null ? null : true) : (Boolean) (state == Switch.ON);
         return new Change(on, interval == null ? null : interval.toSeconds(), keep);

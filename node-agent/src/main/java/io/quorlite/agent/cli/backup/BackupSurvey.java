@@ -4,7 +4,7 @@ import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.S3Options;
 import io.quorlite.agent.cluster.recover.RecoverySurvey.Source;
 import io.quorlite.backup.Backup;
-import io.quorlite.internal.support.Suggestion;
+import io.quorlite.common.internal.Step;
 import io.quorlite.node.internal.cluster.pki.LeafIdentity;
 import io.quorlite.node.internal.data.backup.BackupCatalog;
 import io.quorlite.node.internal.data.backup.BackupSettings;
@@ -118,8 +118,8 @@ final class BackupSurvey {
         if (BackupTargets.isS3(location)) {
             command.spec.commandLine().getParseResult().matchedOptions().stream()
                     .filter(option -> option.longestName().startsWith("--s3-"))
-                    .forEach(option ->
-                            options.add(Suggestion.quoted(option.longestName() + "=" + option.<Object>getValue())));
+                    .forEach(
+                            option -> options.add(Step.quoted(option.longestName() + "=" + option.<Object>getValue())));
         }
         return options;
     }

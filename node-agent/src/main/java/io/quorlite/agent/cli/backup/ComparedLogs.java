@@ -2,7 +2,7 @@ package io.quorlite.agent.cli.backup;
 
 import io.quorlite.agent.cluster.recover.LogEnd;
 import io.quorlite.agent.cluster.recover.StoppedReplica;
-import io.quorlite.internal.support.Suggestion;
+import io.quorlite.common.internal.Step;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.host.config.TextFile;
 import io.quorlite.node.internal.support.http.Json;
@@ -37,8 +37,8 @@ final class ComparedLogs {
     /** Returns the options as the words of a suggested command. */
     List<String> words() {
         List<String> words = new ArrayList<>();
-        directories.forEach(one -> words.addAll(List.of("--compare", Suggestion.quoted(one.toString()))));
-        positions.forEach(one -> words.addAll(List.of("--position", Suggestion.quoted(one.toString()))));
+        directories.forEach(one -> words.addAll(List.of("--compare", Step.quoted(one.toString()))));
+        positions.forEach(one -> words.addAll(List.of("--position", Step.quoted(one.toString()))));
         return words;
     }
 }

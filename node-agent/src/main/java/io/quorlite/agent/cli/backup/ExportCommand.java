@@ -8,9 +8,9 @@ import io.quorlite.agent.data.migration.CopyTarget;
 import io.quorlite.agent.data.migration.EtcdConnection;
 import io.quorlite.agent.data.migration.EtcdLogin;
 import io.quorlite.agent.data.migration.EtcdSource;
-import io.quorlite.internal.support.Suggestion;
+import io.quorlite.agent.node.ExitCode;
+import io.quorlite.common.internal.Step;
 import io.quorlite.mvcc.Bytes;
-import io.quorlite.node.internal.support.error.ExitCode;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -84,7 +84,7 @@ public final class ExportCommand extends AgentCommand {
                     copied,
                     "Alternatively, first raise etcd's revision by restoring a snapshot of it: etcdutl"
                             + " snapshot restore FILE --mark-compacted --bump-revision " + copied.sourceRevision());
-            output.lines.say("Point kube-apiserver at:  --etcd-servers=" + Suggestion.quoted(to));
+            output.lines.say("Point kube-apiserver at:  --etcd-servers=" + Step.quoted(to));
             return ExitCode.OK;
         }
     }

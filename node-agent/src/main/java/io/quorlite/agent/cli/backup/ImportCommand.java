@@ -8,10 +8,11 @@ import io.quorlite.agent.data.migration.CopySteps;
 import io.quorlite.agent.data.migration.CopyTarget;
 import io.quorlite.agent.data.migration.EtcdLogin;
 import io.quorlite.agent.data.migration.Sources;
+import io.quorlite.agent.node.ExitCode;
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.internal.backup.BackupFiles;
-import io.quorlite.internal.support.Suggestion;
 import io.quorlite.mvcc.Bytes;
-import io.quorlite.node.internal.support.error.ExitCode;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -74,7 +75,9 @@ public final class ImportCommand extends AgentCommand {
                             target,
                             folder().root(),
                             "import " + from + " " + prefix,
-                            "Import into a new cluster. To create one: node-agent init --data-dir NEW_DIR",
+                            Advice.of(
+                                    "Import into a new cluster. To create one: ",
+                                    Step.of("init").in(Path.of("NEW_DIR"))),
                             output.lines,
                             output::interrupted)
                     .importInto(AdminClients.open(this), dryRun);
@@ -83,7 +86,7 @@ public final class ImportCommand extends AgentCommand {
                 return ExitCode.OK;
             }
             report(output, copied);
-            output.lines.say("Point kube-apiserver at:  --etcd-servers=" + Suggestion.quoted(here));
+            output.lines.say("Point kube-apiserver at:  --etcd-servers=" + Step.quoted(here));
             return ExitCode.OK;
         }
     }

@@ -12,8 +12,8 @@ import io.quorlite.agent.data.restore.WholeComparison;
 import io.quorlite.node.internal.admin.client.AdminClient;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.error.ErrorTranslator;
-import io.quorlite.node.internal.support.error.ExitCode;
 import io.quorlite.node.internal.support.http.Inlined;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -78,7 +78,7 @@ record KeyPreview(
             counter.run();
             if (!dryRun && System.nanoTime() - startNanos > PROMPT_DELAY_MAX.toNanos()) {
                 throw new AgentException(
-                        ExitCode.TIMEOUT,
+                        ErrorKind.TIMEOUT,
                         "the comparison takes more than " + PROMPT_DELAY_MAX.toMinutes()
                                 + " minutes; --dry-run has no time limit");
             }

@@ -8,7 +8,7 @@ import io.quorlite.node.internal.admin.api.NodeStatus;
 import io.quorlite.node.internal.admin.client.AdminClient;
 import io.quorlite.node.internal.admin.client.Endpoint;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,7 +28,7 @@ final class LocalEtcdEndpoint {
         AdminClient node = AdminClients.open(command);
         if (!(node.endpoint() instanceof Endpoint.Local local)) {
             throw new AgentException(
-                    ExitCode.USAGE,
+                    ErrorKind.USAGE,
                     "NOT_LOCAL",
                     "import and export must run on a node of the cluster, but " + node.endpoint()
                             + " is a remote endpoint.",

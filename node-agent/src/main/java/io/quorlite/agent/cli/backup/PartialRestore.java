@@ -4,11 +4,12 @@ import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.NodePassphrase;
 import io.quorlite.agent.data.restore.DatabasePlan;
 import io.quorlite.agent.data.restore.KeySelection;
+import io.quorlite.agent.node.ExitCode;
 import io.quorlite.backup.DamagedBackupException;
 import io.quorlite.node.internal.data.backup.BackupInputs;
 import io.quorlite.node.internal.host.config.SettingKey;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.http.KeyText;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -158,7 +159,7 @@ final class PartialRestore {
         Path directory = undoDirectory.toAbsolutePath();
         if (!dryRun && !noUndo && !(Files.isDirectory(directory) && Files.isWritable(directory))) {
             throw new AgentException(
-                    ExitCode.USAGE,
+                    ErrorKind.USAGE,
                     "NO_UNDO_DIRECTORY",
                     "Cannot save the data that the restore replaces: " + directory + " is not a writable directory.",
                     "Choose another directory with --undo-dir, or add --no-undo.");
@@ -173,10 +174,7 @@ final class PartialRestore {
                 throw e;
             }
             throw new AgentException(
-                    e.exitCode(),
-                    e.code(),
-                    "A partial restore writes to a running cluster. " + e.getMessage(),
-                    e.hint());
+                    e.kind(), e.code(), "A partial restore writes to a running cluster. " + e.getMessage(), e.hint());
         }
     }
 
@@ -187,7 +185,7 @@ final class PartialRestore {
     }
 
     private static AgentException usage(String message) {
-        return new AgentException(ExitCode.USAGE, message);
+        return new AgentException(ErrorKind.USAGE, message);
     }
 
     /** Returns whether the user selected a part of the backup. Call {@link #validate} first. */

@@ -13,12 +13,14 @@ import io.quorlite.agent.data.restore.DatabasePlan;
 import io.quorlite.agent.data.restore.KeyWriter;
 import io.quorlite.agent.data.restore.PartialRestorer;
 import io.quorlite.agent.data.restore.RestoreTarget;
+import io.quorlite.agent.node.ExitCode;
 import io.quorlite.agent.sql.databases.SqliteFile;
-import io.quorlite.internal.support.Suggestion;
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.node.internal.data.backup.VerifiedFile;
 import io.quorlite.node.internal.host.config.SettingKey;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.http.Inlined;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -102,7 +104,9 @@ final class PartialRestoreDialog {
             progress.lastStep(
                     "PartialRestoration",
                     new Result(dryRun, backupRevision, summary, summary.volumeWarnings(), changes, writes));
-            return writes == null || writes.keyWrites().written() == summary.total() ? ExitCode.OK : ExitCode.DEGRADED;
+            return writes == null || writes.keyWrites().written() == summary.total()
+                    ? ExitCode.OK
+                    : ExitCode.of(ErrorKind.DEGRADED);
         } finally {
             progress.endLine();
         }
@@ -167,12 +171,13 @@ final class PartialRestoreDialog {
             outcome = restorer.write();
         } catch (AgentException e) {
             throw new AgentException(
-                    e.exitCode(),
+                    e.kind(),
                     e.code(),
-                    String.valueOf(e.getMessage()),
-                    (e.hint().isEmpty() ? "" : e.hint() + "\n")
-                            + "The restore may be incomplete. To finish it, run the same command again."
-                            + (undo.isEmpty() ? "" : "\n" + undo));
+                    Advice.of(e),
+                    Advice.of(
+                            (e.hint().isEmpty() ? "" : Advice.of(e.hint(), "\n")),
+                            "The restore may be incomplete. To finish it, run the same command again."
+                                    + (undo.isEmpty() ? "" : "\n" + undo)));
         }
 
         if (outcome.conflicts() > 0) {
@@ -197,10 +202,10 @@ final class PartialRestoreDialog {
         // the undo saves a plain file too, for which a node with a passphrase requires a directory
         boolean encrypts =
                 !NodePassphrase.setting(command, AdminClients.open(command)).isEmpty();
-        return "To undo this restore: " + command.suggest("restore") + " --undo " + Suggestion.quoted(file)
+        return "To undo this restore: " + command.suggest("restore") + " --undo " + Step.quoted(file)
                 + (encrypts
                         ? " --undo-dir "
-                                + Suggestion.quoted(
+                                + Step.quoted(
                                         options.undoDirectory.toAbsolutePath().toString())
                         : "");
     }

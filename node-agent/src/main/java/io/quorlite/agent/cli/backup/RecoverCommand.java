@@ -12,12 +12,14 @@ import io.quorlite.agent.cluster.recover.RecoveryPlanner;
 import io.quorlite.agent.cluster.recover.RecoverySurvey;
 import io.quorlite.agent.cluster.recover.ReplicaComparison;
 import io.quorlite.agent.cluster.recover.StoppedReplica;
+import io.quorlite.agent.node.ExitCode;
 import io.quorlite.agent.node.StopAdvice;
 import io.quorlite.agent.node.lifecycle.NodeStart;
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.datastore.internal.QuorumLoss;
 import io.quorlite.internal.storage.directory.DirectoryInUseException;
 import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
-import io.quorlite.internal.support.Suggestion;
 import io.quorlite.node.internal.admin.api.NodeStatus;
 import io.quorlite.node.internal.cluster.settings.SharedSettings;
 import io.quorlite.node.internal.data.restore.RecoverySequence;
@@ -26,8 +28,8 @@ import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.host.config.NodeLauncher;
 import io.quorlite.node.internal.host.config.SettingKey;
 import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.error.ErrorTranslator;
-import io.quorlite.node.internal.support.error.ExitCode;
 import io.quorlite.replication.Member;
 import java.io.IOException;
 import java.time.Duration;
@@ -95,7 +97,8 @@ public final class RecoverCommand extends AgentCommand {
                     throw e;
                 }
                 replica = StoppedReplica.remainsIn(folder()).end();
-                problem = hint("This position comes from the readable files only: " + ErrorTranslator.describe(e));
+                problem = hint(
+                        Advice.of("This position comes from the readable files only: ", ErrorTranslator.advice(e)));
             }
             if (global.output.isMachine()) {
                 printResult("Replica", replica);
@@ -182,10 +185,10 @@ public final class RecoverCommand extends AgentCommand {
             }
             if (!accepted) {
                 throw new AgentException(
-                        ExitCode.REFUSED_UNSAFE,
+                        ErrorKind.REFUSED_UNSAFE,
                         "NOT_ACCEPTED",
                         "Nothing was changed.",
-                        "To proceed: node-agent recover force-single --i-accept-data-loss" + global.dataDirOption());
+                        Advice.of("To proceed: ", Step.of("recover force-single", "--i-accept-data-loss")));
             }
             if (folder.isInitialised()) {
                 // check first, so that nothing is changed if this user cannot start the node afterwards
@@ -240,7 +243,7 @@ public final class RecoverCommand extends AgentCommand {
             if (!target.isEmpty()) {
                 progress.say("The continuous backup in " + target
                         + " continues as a new timeline. The old one may have later changes of the"
-                        + " other members: " + suggest("backup list", Suggestion.quoted(target)));
+                        + " other members: " + suggest("backup list", Step.quoted(target)));
             }
             if (folder.isInitialised() && !folder.isEmbedded()) {
                 NodeStatus status = new NodeStart(folder).begin().awaitReady(true, timeout(LIMIT));

@@ -10,10 +10,13 @@ import io.quorlite.agent.cli.lifecycle.ConfigOptions;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.cli.output.Terminal;
 import io.quorlite.agent.data.restore.NodeHeap;
+import io.quorlite.agent.node.ExitCode;
 import io.quorlite.agent.node.lifecycle.NodeStart;
 import io.quorlite.agent.node.lifecycle.OldData;
 import io.quorlite.agent.node.lifecycle.RestoredFolder;
 import io.quorlite.backup.RestoreOptions;
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.internal.storage.directory.StoppedDirectory;
 import io.quorlite.node.internal.admin.api.CreateTokenRequest;
 import io.quorlite.node.internal.admin.api.NodeStatus;
@@ -33,7 +36,7 @@ import io.quorlite.node.internal.setup.DirectoryStart;
 import io.quorlite.node.internal.setup.DirectorySurvey;
 import io.quorlite.node.internal.setup.StartIntent;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -162,7 +165,7 @@ public final class RestoreCommand extends AgentCommand {
     @Override
     public ExitCode execute() throws Exception {
         if (bumpRevision != null && bumpRevision < 1) {
-            throw new AgentException(ExitCode.USAGE, "--bump-revision: must be at least 1, not " + bumpRevision);
+            throw new AgentException(ErrorKind.USAGE, "--bump-revision: must be at least 1, not " + bumpRevision);
         }
         partial.validate(this);
         if (stagingCopy) {
@@ -173,7 +176,7 @@ public final class RestoreCommand extends AgentCommand {
         }
         if (revertUsers && partial.isSelected()) {
             throw new AgentException(
-                    ExitCode.USAGE, "--revert-users: a partial restore does not change users; omit the option");
+                    ErrorKind.USAGE, "--revert-users: a partial restore does not change users; omit the option");
         }
         try (DecryptedFile opened = backupSource.open(this, source)) {
             decrypted = opened;
@@ -190,18 +193,22 @@ public final class RestoreCommand extends AgentCommand {
     private void requireUnusedDirectory() throws IOException {
         if (global.endpoint != null || revertUsers) {
             throw new AgentException(
-                    ExitCode.USAGE,
+                    ErrorKind.USAGE,
                     "--staging-copy creates a new cluster on this host, without users; omit "
                             + (revertUsers ? "--revert-users" : "--endpoint"));
         }
         folder().requireAccess();
         if (DirectorySurvey.of(folder()).hasNode()) {
             throw new AgentException(
-                    ExitCode.CONFLICT,
+                    ErrorKind.CONFLICT,
                     "NODE_EXISTS",
                     "Cannot create a staging copy in " + folder().root() + ", because it already has a node.",
-                    "Choose an unused directory with --data-dir. If that node is an earlier copy, first move it"
-                            + " aside: node-agent stop; node-agent reset --yes");
+                    Advice.of(
+                            "Choose an unused directory with --data-dir. If that node is an earlier copy, first move it"
+                                    + " aside: ",
+                            Step.of("stop"),
+                            "; ",
+                            Step.of("reset", "--yes")));
         }
     }
 
@@ -214,7 +221,7 @@ public final class RestoreCommand extends AgentCommand {
 
     private static AgentException newCaOfRunningCluster() {
         return new AgentException(
-                ExitCode.USAGE,
+                ErrorKind.USAGE,
                 "--new-ca: a restore does not change the CA of a running cluster; omit the option, or stop the node");
     }
 
@@ -328,10 +335,11 @@ public final class RestoreCommand extends AgentCommand {
         given.remove(SettingKey.DATA_DIR);
         if (folder.isInitialised() && !given.isEmpty()) {
             throw new AgentException(
-                    ExitCode.USAGE,
-                    "A restore cannot change the settings of the node in " + folder.root() + ": omit "
-                            + given.keySet().iterator().next().option()
-                            + ", or first reset the node with node-agent reset" + global.dataDirOption());
+                    ErrorKind.USAGE,
+                    Advice.of(
+                            "A restore cannot change the settings of the node in " + folder.root() + ": omit "
+                                    + given.keySet().iterator().next().option() + ", or first reset the node with ",
+                            Step.of("reset")));
         }
         return given;
     }

@@ -4,7 +4,10 @@ import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.ProgressLines;
 import io.quorlite.agent.cli.common.SuggestedCommands;
 import io.quorlite.agent.cluster.recover.StoppedReplica;
+import io.quorlite.agent.node.ExitCode;
 import io.quorlite.agent.node.lifecycle.NodeStart;
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.datastore.internal.StoreContents;
 import io.quorlite.internal.salvage.Losses;
 import io.quorlite.node.internal.admin.api.NodeStatus;
@@ -20,7 +23,7 @@ import io.quorlite.node.internal.runtime.Peers;
 import io.quorlite.node.internal.setup.DirectoryStart;
 import io.quorlite.node.internal.setup.DirectorySurvey;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.replication.Member;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -58,7 +61,7 @@ final class SalvageCommand extends AgentCommand {
         SalvageRequest request = SalvageRequest.ifNeededIn(folder).orElse(null);
         if (request != null && DirectoryHolder.hasNode(folder)) {
             throw new AgentException(
-                    ExitCode.CONFLICT,
+                    ErrorKind.CONFLICT,
                     "RUNS",
                     "The node in " + folder.root() + " is still running.",
                     "Stop it through its launcher first. In a container, " + request.instructions() + ".");
@@ -131,10 +134,10 @@ final class SalvageCommand extends AgentCommand {
         }
         if (!dryRun && !accepted && !(losses.isEmpty() && others.isEmpty())) {
             throw new AgentException(
-                    ExitCode.REFUSED_UNSAFE,
+                    ErrorKind.REFUSED_UNSAFE,
                     "NOT_ACCEPTED",
                     "Nothing was changed.",
-                    "To proceed: node-agent recover salvage --i-accept-data-loss" + global.dataDirOption());
+                    Advice.of("To proceed: ", Step.of("recover salvage", "--i-accept-data-loss")));
         }
         return !dryRun;
     }

@@ -7,6 +7,7 @@ import io.quorlite.agent.cli.common.GroupCommand;
 import io.quorlite.agent.cli.output.Output;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.cli.output.TextTable;
+import io.quorlite.agent.node.ExitCode;
 import io.quorlite.node.internal.admin.routes.CertificateOperations;
 import io.quorlite.node.internal.admin.routes.CertificateOperations.CertificateStatus;
 import io.quorlite.node.internal.admin.routes.CertificateOperations.CertificatesStatus;
@@ -15,7 +16,6 @@ import io.quorlite.node.internal.admin.routes.CertificateOperations.RotationRequ
 import io.quorlite.node.internal.admin.routes.CertificateOperations.RotationStatus;
 import io.quorlite.node.internal.cluster.pki.SpkiPin;
 import io.quorlite.node.internal.host.config.DurationText;
-import io.quorlite.node.internal.support.error.ExitCode;
 import io.quorlite.node.internal.support.http.Json;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;

@@ -5,13 +5,14 @@ import io.quorlite.agent.admin.operations.CertificateIssuance.Outcome;
 import io.quorlite.agent.cli.common.AdminClients;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.output.OutputForm;
-import io.quorlite.internal.support.Suggestion;
+import io.quorlite.agent.node.ExitCode;
+import io.quorlite.common.internal.Step;
 import io.quorlite.node.internal.cluster.pki.CertificateRole;
 import io.quorlite.node.internal.cluster.pki.ExternalDirectory;
 import io.quorlite.node.internal.cluster.pki.LeafIdentity;
 import io.quorlite.node.internal.host.config.DurationText;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
@@ -91,7 +92,7 @@ final class CertsIssueCommand extends AgentCommand {
         CertificateIssuance issuance = issuance(files);
         if (!force && !files.isEmpty()) {
             throw new AgentException(
-                    ExitCode.CONFLICT,
+                    ErrorKind.CONFLICT,
                     "FILE_EXISTS",
                     target + " already contains certificate files, which were not overwritten.",
                     "Renew them with --renew instead of NAME, replace them with --force, or choose another --dir.");
@@ -111,7 +112,7 @@ final class CertsIssueCommand extends AgentCommand {
     }
 
     private static AgentException usage(String message) {
-        return new AgentException(ExitCode.USAGE, message);
+        return new AgentException(ErrorKind.USAGE, message);
     }
 
     private void print(Outcome outcome) {
@@ -137,6 +138,6 @@ final class CertsIssueCommand extends AgentCommand {
                         renew
                                 ? "Restart the clients that do not reload these files."
                                 : "Renew it before then: " + suggest("certs issue") + " --renew --dir "
-                                        + Suggestion.quoted(directory.toString()));
+                                        + Step.quoted(directory.toString()));
     }
 }

@@ -5,13 +5,16 @@ import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.Confirmation;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.node.BackgroundProcess;
+import io.quorlite.agent.node.ExitCode;
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.node.internal.admin.api.ClusterStatus;
 import io.quorlite.node.internal.admin.api.NodeStatus;
 import io.quorlite.node.internal.admin.client.AdminClient;
 import io.quorlite.node.internal.cluster.pki.LeafIdentity;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -37,10 +40,12 @@ public final class LeaveCommand extends AgentCommand {
         ClusterStatus cluster = client.clusterStatus(CALL);
         if (cluster.members().size() == 1) {
             throw new AgentException(
-                    ExitCode.REFUSED_UNSAFE,
+                    ErrorKind.REFUSED_UNSAFE,
                     "ONLY_COPY",
-                    "This node holds the only copy of the data; leaving would delete the cluster. To wipe it:"
-                            + " node-agent reset" + global.dataDirOption(),
+                    Advice.of(
+                            "This node holds the only copy of the data; leaving would delete the cluster. To wipe it:"
+                                    + " ",
+                            Step.of("reset")),
                     "");
         }
         Confirmation.ask(this, "Permanently remove " + self.name() + " from the cluster?");

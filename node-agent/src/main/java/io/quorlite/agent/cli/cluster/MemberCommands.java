@@ -5,6 +5,9 @@ import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.Confirmation;
 import io.quorlite.agent.cli.output.Output;
 import io.quorlite.agent.cli.output.OutputForm;
+import io.quorlite.agent.node.ExitCode;
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.node.internal.admin.client.AdminClient;
 import io.quorlite.node.internal.admin.routes.MemberOperations.LeaderDomain;
 import io.quorlite.node.internal.admin.routes.MemberOperations.LeaderResult;
@@ -13,7 +16,7 @@ import io.quorlite.node.internal.admin.routes.MemberOperations.MoveLeaderRequest
 import io.quorlite.node.internal.admin.routes.MemberOperations.RoleRequest;
 import io.quorlite.node.internal.admin.routes.MemberOperations.WeightRequest;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.http.Json;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -116,10 +119,10 @@ public final class MemberCommands {
     private static ExitCode changed(MemberCommand command, MemberResult result, boolean auto, String role) {
         if (result.state().equals("pending")) {
             throw new AgentException(
-                    ExitCode.TIMEOUT,
+                    ErrorKind.TIMEOUT,
                     "PENDING",
                     "The role change is pending: " + result.name() + " becomes " + role + " as soon as that is safe.",
-                    "Check the progress: node-agent status");
+                    Advice.of("Check the progress: ", Step.of("status")));
         }
         command.show(
                 result,
@@ -168,7 +171,7 @@ public final class MemberCommands {
         @Override
         public ExitCode execute() {
             if ((node == null ? 0 : 1) + (domain == null ? 0 : 1) + (anyDomain ? 1 : 0) > 1) {
-                throw new AgentException(ExitCode.USAGE, "give only one of NODE, --domain and --any-domain");
+                throw new AgentException(ErrorKind.USAGE, "give only one of NODE, --domain and --any-domain");
             }
             if (domain != null || anyDomain) {
                 return setDomain(domain == null ? "" : domain);

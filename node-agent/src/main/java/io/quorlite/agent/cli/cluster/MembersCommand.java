@@ -4,10 +4,10 @@ import io.quorlite.agent.cli.common.AdminClients;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.cli.output.TextTable;
+import io.quorlite.agent.node.ExitCode;
 import io.quorlite.node.internal.admin.api.ClusterStatus;
 import io.quorlite.node.internal.admin.api.MemberStatus;
 import io.quorlite.node.internal.admin.routes.AdminRoutes;
-import io.quorlite.node.internal.support.error.ExitCode;
 import java.time.Duration;
 import picocli.CommandLine.Command;
 

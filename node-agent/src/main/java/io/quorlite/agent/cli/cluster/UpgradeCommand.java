@@ -13,7 +13,9 @@ import io.quorlite.agent.cluster.upgrade.NodeUpgrade;
 import io.quorlite.agent.cluster.upgrade.UpgradeState;
 import io.quorlite.agent.cluster.upgrade.UpgradeStateFile;
 import io.quorlite.agent.cluster.upgrade.UpgradeStatus;
-import io.quorlite.internal.support.Suggestion;
+import io.quorlite.agent.node.ExitCode;
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.node.internal.admin.api.ClusterStatus;
 import io.quorlite.node.internal.admin.api.MemberStatus;
 import io.quorlite.node.internal.admin.client.AdminClient;
@@ -25,7 +27,7 @@ import io.quorlite.node.internal.host.config.Version;
 import io.quorlite.node.internal.runtime.NodeSettings;
 import io.quorlite.node.internal.setup.DirectoryStart;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.http.Json;
 import java.time.Duration;
 import java.util.List;
@@ -66,11 +68,11 @@ public final class UpgradeCommand extends AgentCommand {
                 global.endpoint == null ? new UpgradeStateFile(folder()).read() : Optional.empty();
         if (change.isPresent() && change.get().isInProgress()) {
             throw new AgentException(
-                    ExitCode.DEGRADED,
+                    ErrorKind.DEGRADED,
                     "INTERRUPTED",
                     "This node's switch from version " + change.get().from().version() + " to "
                             + change.get().to().version() + " was interrupted or is still in progress.",
-                    "To resume: node-agent upgrade run; to roll back: node-agent upgrade rollback");
+                    Advice.of("To resume: ", Step.of("upgrade run"), "; to roll back: ", Step.of("upgrade rollback")));
         }
         show(this, AdminClients.open(this).clusterStatus(timeout(CALL)), change.orElse(null));
         return ExitCode.OK;
@@ -79,7 +81,9 @@ public final class UpgradeCommand extends AgentCommand {
     private static void show(AgentCommand command, ClusterStatus status, @Nullable UpgradeState last) {
         UpgradeStatus upgradeStatus = UpgradeStatus.of(status, Version.current());
         GlobalOptions global = command.global;
-        String next = upgradeStatus.next().isEmpty() ? "" : "node-agent " + upgradeStatus.next();
+        String next = upgradeStatus.next().isEmpty()
+                ? ""
+                : Step.of(upgradeStatus.next()).toString();
         UpgradeState.Failure failure =
                 last == null || last.step() != UpgradeState.Step.TAKEN_BACK ? null : last.failure();
         if (global.output.isMachine()) {
@@ -109,18 +113,14 @@ public final class UpgradeCommand extends AgentCommand {
     private static String next(UpgradeStatus upgradeStatus, GlobalOptions global) {
         return upgradeStatus.next().isEmpty()
                 ? upgradeStatus.text()
-                : SuggestedCommands.withNodeOptions(
-                        upgradeStatus.text() + " " + suggestion(upgradeStatus), global, false);
+                : SuggestedCommands.worded(
+                        Advice.of(upgradeStatus.text() + " ", suggestion(upgradeStatus)), global, false);
     }
 
-    /**
-     * Returns the {@code node-agent} command to suggest as the next step of the upgrade. If the command is
-     * {@code upgrade run}, the text also says to run it on each node that still has the old version.
-     */
-    private static String suggestion(UpgradeStatus upgradeStatus) {
-        return upgradeStatus.next().equals("upgrade run")
-                ? Suggestion.on("each of them", upgradeStatus.next())
-                : "node-agent " + upgradeStatus.next();
+    /** Returns the next step. Each node that still has the old version needs {@code upgrade run}. */
+    private static Step suggestion(UpgradeStatus upgradeStatus) {
+        String next = upgradeStatus.next();
+        return next.equals("upgrade run") ? Step.on("each of them", next) : Step.of(next);
     }
 
     private static TextTable versions(ClusterStatus status) {
@@ -188,7 +188,7 @@ public final class UpgradeCommand extends AgentCommand {
     static DataFolder local(AgentCommand command) {
         if (command.global.endpoint != null) {
             throw new AgentException(
-                    ExitCode.USAGE,
+                    ErrorKind.USAGE,
                     "--endpoint cannot be used here: run this command on the node's own host, with the binary"
                             + " that the node should run");
         }
@@ -230,9 +230,11 @@ public final class UpgradeCommand extends AgentCommand {
             UpgradeStatus upgradeStatus = UpgradeStatus.of(status, Version.current());
             if (upgradeStatus.state() == UpgradeStatus.State.UNDER_WAY) {
                 throw new AgentException(
-                        ExitCode.VERSION_SKEW,
+                        ErrorKind.VERSION_SKEW,
                         "NOT_ALL_UPGRADED",
-                        "Nothing was changed. " + upgradeStatus.text() + " " + suggestion(upgradeStatus),
+                        Advice.of(
+                                "Nothing was changed. " + upgradeStatus.text() + " ",
+                                upgradeStatus.next().isEmpty() ? "" : suggestion(upgradeStatus)),
                         "");
             }
             if (upgradeStatus.state() == UpgradeStatus.State.TO_FINALIZE) {

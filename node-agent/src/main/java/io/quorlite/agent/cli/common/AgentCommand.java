@@ -2,10 +2,11 @@ package io.quorlite.agent.cli.common;
 
 import io.quorlite.agent.cli.output.Output;
 import io.quorlite.agent.cli.output.OutputErrors;
+import io.quorlite.agent.node.ExitCode;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.host.config.DurationText;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.concurrent.Callable;
@@ -45,7 +46,7 @@ public abstract class AgentCommand implements Callable<Integer> {
             exitCode = execute();
         } catch (OutOfMemoryError e) {
             throw new AgentException(
-                    ExitCode.NO_SPACE,
+                    ErrorKind.NO_SPACE,
                     "NO_SPACE",
                     "The command ran out of memory (" + e.getMessage() + ") with a heap of "
                             + (Runtime.getRuntime().maxMemory() >> 20) + " MiB.",
@@ -78,8 +79,8 @@ public abstract class AgentCommand implements Callable<Integer> {
     /**
      * Adapts the commands in an error or a warning to the user's command line. For other output, use {@link #suggest}.
      */
-    public String hint(String text) {
-        return SuggestedCommands.withNodeOptions(text, global, false);
+    public String hint(CharSequence text) {
+        return SuggestedCommands.worded(text, global, false);
     }
 
     public PrintWriter out() {

@@ -10,7 +10,7 @@ import io.quorlite.node.internal.data.restore.BackupOpener;
 import io.quorlite.node.internal.data.restore.DecryptedFile;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -86,7 +86,7 @@ public final class BackupSource {
                 .open(source, point);
         if (opened == null) {
             throw new AgentException(
-                    ExitCode.USAGE,
+                    ErrorKind.USAGE,
                     "NOT_CONTINUOUS",
                     "Cannot use " + (toTime != null ? "--to-time" : toRevision != null ? "--to-revision" : "--timeline")
                             + ": there is no continuous backup in " + source + ".",
@@ -107,15 +107,15 @@ public final class BackupSource {
 
     private @Nullable RecoveryPoint point() {
         if (toTime != null && toRevision != null) {
-            throw new AgentException(ExitCode.USAGE, "--to-time and --to-revision cannot be used together");
+            throw new AgentException(ErrorKind.USAGE, "--to-time and --to-revision cannot be used together");
         }
         if (timeline != null && timeline < 1) {
-            throw new AgentException(ExitCode.USAGE, "--timeline: timelines start at 1, not " + timeline);
+            throw new AgentException(ErrorKind.USAGE, "--timeline: timelines start at 1, not " + timeline);
         }
         if (toRevision != null) {
             if (toRevision < 1 || toRevision == Long.MAX_VALUE) {
                 throw new AgentException(
-                        ExitCode.USAGE, "--to-revision: " + toRevision + " is not a revision; revisions start at 1");
+                        ErrorKind.USAGE, "--to-revision: " + toRevision + " is not a revision; revisions start at 1");
             }
             return RecoveryPoint.atRevision(toRevision);
         }

@@ -1,11 +1,11 @@
 package io.quorlite.agent.cli.common;
 
-import io.quorlite.jdbc.session.internal.Pem;
-import io.quorlite.jdbc.session.internal.TlsContexts;
+import io.quorlite.common.internal.Pem;
+import io.quorlite.common.internal.TlsContexts;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.host.config.TextFile;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -49,14 +49,14 @@ public final class ClientCertificate {
             return TlsContexts.create(identity, trust);
         } catch (GeneralSecurityException | IOException | IllegalArgumentException e) {
             throw new AgentException(
-                    ExitCode.IDENTITY, "cannot load the TLS certificates for --endpoint: " + e.getMessage());
+                    ErrorKind.IDENTITY, "cannot load the TLS certificates for --endpoint: " + e.getMessage());
         }
     }
 
     private static String read(String option, Path file) throws IOException {
         if (!file.toFile().exists()) {
             throw new AgentException(
-                    ExitCode.IDENTITY,
+                    ErrorKind.IDENTITY,
                     "an https endpoint requires TLS certificates, but " + file
                             + " does not exist; specify the file with " + option);
         }

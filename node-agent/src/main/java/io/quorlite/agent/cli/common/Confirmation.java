@@ -2,7 +2,7 @@ package io.quorlite.agent.cli.common;
 
 import io.quorlite.agent.cli.output.Terminal;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.Console;
 import java.util.Locale;
 
@@ -32,14 +32,14 @@ public final class Confirmation {
         Console console = System.console();
         if (console == null) {
             throw new AgentException(
-                    ExitCode.USAGE,
+                    ErrorKind.USAGE,
                     "NOT_CONFIRMED",
                     question + " Cannot ask for confirmation without a terminal; add --yes to confirm.",
                     "");
         }
         String answer = console.readLine("%s [y/N] ", question);
         if (answer == null || !answer.strip().toLowerCase(Locale.ROOT).startsWith("y")) {
-            throw new AgentException(ExitCode.INTERRUPTED, "NOT_CONFIRMED", "Cancelled. Nothing was changed.", "");
+            throw new AgentException(ErrorKind.INTERRUPTED, "NOT_CONFIRMED", "Cancelled. Nothing was changed.", "");
         }
     }
 }

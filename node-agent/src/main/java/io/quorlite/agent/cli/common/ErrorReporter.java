@@ -2,10 +2,11 @@ package io.quorlite.agent.cli.common;
 
 import io.quorlite.agent.cli.output.Output;
 import io.quorlite.agent.cli.output.Terminal;
+import io.quorlite.agent.node.ExitCode;
 import io.quorlite.agent.node.lifecycle.StartErrors;
 import io.quorlite.agent.observe.logging.AgentLogging;
+import io.quorlite.common.internal.Advice;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 
@@ -21,20 +22,18 @@ public final class ErrorReporter {
      */
     public static int report(Exception failure, GlobalOptions options, boolean joining, PrintWriter err) {
         AgentException plain = StartErrors.translate(failure);
-        String message = String.valueOf(plain.getMessage());
-        boolean quotesData = plain.code().equals("SQL"); // SQL errors may quote user data, which must not be rewritten
         AgentException error = new AgentException(
-                plain.exitCode(),
+                plain.kind(),
                 plain.code(),
-                quotesData ? message : SuggestedCommands.withNodeOptions(message, options, joining),
-                SuggestedCommands.withNodeOptions(plain.hint(), options, joining));
+                worded(plain.message(), options, joining),
+                worded(plain.hint(), options, joining));
         if (options.output.isMachine()) {
             Output.error(err, error);
         } else if (AgentLogging.isStructured()) {
             // a running node's stderr is its JSON log, which must contain no plain text
             AgentLogging.logFatal(error, failure);
         } else {
-            err.println(Terminal.printable(error.text()));
+            err.println(Terminal.printable(error.text().toString()));
             if (options.verbose.length > 0) {
                 StringWriter stack = new StringWriter();
                 failure.printStackTrace(new PrintWriter(stack));
@@ -42,6 +41,10 @@ public final class ErrorReporter {
             }
         }
         err.flush();
-        return error.exitCode() == ExitCode.OK ? 1 : error.exitCode().number();
+        return ExitCode.of(error.kind()).number();
+    }
+
+    private static String worded(Advice message, GlobalOptions options, boolean joining) {
+        return SuggestedCommands.worded(message, options, joining);
     }
 }

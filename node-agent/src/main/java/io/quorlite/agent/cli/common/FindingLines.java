@@ -2,6 +2,7 @@ package io.quorlite.agent.cli.common;
 
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.cluster.upgrade.UpgradeCheck;
+import io.quorlite.common.internal.Advice;
 import io.quorlite.node.internal.host.sysinfo.Finding;
 import java.util.List;
 import java.util.Locale;
@@ -46,7 +47,9 @@ public final class FindingLines {
                     : LABELS.getOrDefault(finding.name(), finding.name());
             command.out()
                     .println(label + ": " + finding.value() + " (" + painted + ")"
-                            + (finding.advice().isEmpty() ? "" : ": " + command.hint(finding.advice())));
+                            + (finding.advice().isEmpty()
+                                    ? ""
+                                    : ": " + command.hint(Advice.received(finding.advice(), finding.steps()))));
         }
     }
 }

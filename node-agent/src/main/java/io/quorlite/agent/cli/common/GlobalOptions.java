@@ -1,7 +1,7 @@
 package io.quorlite.agent.cli.common;
 
 import io.quorlite.agent.cli.output.OutputForm;
-import io.quorlite.internal.support.Suggestion;
+import io.quorlite.common.internal.Step;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -84,7 +84,7 @@ public final class GlobalOptions {
      * Callers append it to a command that they suggest in a message, so that the suggestion addresses the same node.
      */
     public String dataDirOption() {
-        return dataDirectory == null ? "" : Suggestion.dataDir(dataDirectory);
+        return dataDirectory == null ? "" : " --data-dir " + Step.quoted(dataDirectory.toString());
     }
 
     /** Returns whether {@code --timeout} was given. */

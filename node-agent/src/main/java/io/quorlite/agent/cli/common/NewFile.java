@@ -1,7 +1,7 @@
 package io.quorlite.agent.cli.common;
 
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -26,13 +26,13 @@ public final class NewFile {
         Path folder = target.getParent();
         if (folder != null && !Files.isDirectory(folder)) {
             throw new AgentException(
-                    ExitCode.USAGE, "Directory " + folder + " does not exist. Create it, or specify another path.");
+                    ErrorKind.USAGE, "Directory " + folder + " does not exist. Create it, or specify another path.");
         }
         return target;
     }
 
     public static AgentException exists(Path target) {
         return new AgentException(
-                ExitCode.CONFLICT, "FILE_EXISTS", target + " already exists and was not overwritten.", "");
+                ErrorKind.CONFLICT, "FILE_EXISTS", target + " already exists and was not overwritten.", "");
     }
 }

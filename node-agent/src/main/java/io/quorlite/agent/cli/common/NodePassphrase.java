@@ -6,7 +6,7 @@ import io.quorlite.node.internal.admin.routes.BackupRoute;
 import io.quorlite.node.internal.cluster.settings.SharedSettings;
 import io.quorlite.node.internal.host.config.SettingKey;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.nio.file.Path;
 import java.time.Duration;
 
@@ -38,7 +38,7 @@ public final class NodePassphrase {
         if (!isChosen(undoDirectory)
                 && !setting(command, AdminClients.open(command)).isEmpty()) {
             throw new AgentException(
-                    ExitCode.REFUSED_UNSAFE,
+                    ErrorKind.REFUSED_UNSAFE,
                     BackupRoute.ENCRYPTION_REQUIRED,
                     "Refused: the node has backup.passphraseFile, but the undo file cannot be encrypted. Nothing was changed.",
                     "Name a directory that may hold a plain copy of the data with --undo-dir.");

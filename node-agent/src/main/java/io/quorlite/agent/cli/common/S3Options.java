@@ -8,7 +8,7 @@ import io.quorlite.node.internal.host.config.Configuration;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.host.config.SettingKey;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -106,7 +106,7 @@ public final class S3Options {
         try {
             return parser.apply(text.strip());
         } catch (IllegalArgumentException e) {
-            throw new AgentException(ExitCode.USAGE, what + ": " + e.getMessage());
+            throw new AgentException(ErrorKind.USAGE, what + ": " + e.getMessage());
         }
     }
 }

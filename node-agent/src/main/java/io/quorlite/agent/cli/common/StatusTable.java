@@ -1,6 +1,7 @@
 package io.quorlite.agent.cli.common;
 
 import io.quorlite.agent.cli.output.TextTable;
+import io.quorlite.common.internal.Advice;
 import io.quorlite.node.internal.admin.api.ClusterStatus;
 import io.quorlite.node.internal.admin.api.DatabaseSummary;
 import io.quorlite.node.internal.admin.api.MemberState;
@@ -18,7 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.function.UnaryOperator;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Renders the cluster's status as text. Does no I/O. */
@@ -33,7 +34,7 @@ public final class StatusTable {
      * @param hints adapts the suggested commands in a message; names, paths and failure domains do not pass through it
      */
     public static String of(
-            ClusterStatus status, boolean wide, Instant now, Colours colours, UnaryOperator<String> hints) {
+            ClusterStatus status, boolean wide, Instant now, Colours colours, Function<CharSequence, String> hints) {
         StringBuilder text = new StringBuilder();
         text.append(headline(status, colours)).append('\n');
         text.append(members(status, wide, now, hints));
@@ -45,17 +46,17 @@ public final class StatusTable {
                     .filter(member -> !member.isHealthy())
                     .forEach(member -> text.append(member.name())
                             .append(": ")
-                            .append(hints.apply(member.message()))
+                            .append(hints.apply(Advice.received(member.message(), status.steps())))
                             .append('\n'));
         }
         for (ClusterStatus.Warning warning : status.warnings()) {
             text.append(colours.yellow("WARNING: "))
-                    .append(hints.apply(warning.text()))
+                    .append(hints.apply(warning.advice()))
                     .append('\n');
         }
         if (status.degraded() != null) {
             text.append(colours.red("DEGRADED: "))
-                    .append(hints.apply(status.degraded()))
+                    .append(hints.apply(Advice.received(status.degraded(), status.steps())))
                     .append('\n');
         }
         return text.toString();
@@ -201,7 +202,8 @@ public final class StatusTable {
         return tooFew ? "Add one more node." : "See: " + statusCommand;
     }
 
-    private static String members(ClusterStatus status, boolean wide, Instant now, UnaryOperator<String> hints) {
+    private static String members(
+            ClusterStatus status, boolean wide, Instant now, Function<CharSequence, String> hints) {
         boolean mixed = status.members().stream()
                         .map(MemberStatus::version)
                         .filter(Objects::nonNull)
@@ -241,7 +243,7 @@ public final class StatusTable {
                                 ? "-"
                                 : member.failureDomain(),
                         orUnknown(member.weight()),
-                        hints.apply(member.message()));
+                        hints.apply(Advice.received(member.message(), status.steps())));
             } else {
                 List<String> cells = new ArrayList<>(
                         List.of(name, role, state(member), member.peerAddress(), lag, database, certificate));

@@ -4,7 +4,7 @@ import io.quorlite.agent.data.restore.RecoveryTimeParser;
 import io.quorlite.node.internal.data.backup.targets.BackupTargets;
 import io.quorlite.node.internal.data.backup.targets.S3Settings;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.function.Supplier;
@@ -27,13 +27,14 @@ public final class VersionsOption {
         }
         if (!BackupTargets.isS3(location)) {
             throw new AgentException(
-                    ExitCode.USAGE, "--s3-versions-at needs an s3:// location, because a directory keeps no versions");
+                    ErrorKind.USAGE, "--s3-versions-at needs an s3:// location, because a directory keeps no versions");
         }
         try {
             Instant parsed = RecoveryTimeParser.parse(time, Instant.now(), ZoneId.systemDefault());
             return () -> current.get().withVersionsAt(parsed);
         } catch (AgentException e) {
-            throw new AgentException(e.exitCode(), e.code(), e.text().replace("--to-time", "--s3-versions-at"), "");
+            throw new AgentException(
+                    e.kind(), e.code(), e.text().map(text -> text.replace("--to-time", "--s3-versions-at")), "");
         }
     }
 }

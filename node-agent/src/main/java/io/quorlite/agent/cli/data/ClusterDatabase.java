@@ -5,6 +5,8 @@ import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.ClientCertificate;
 import io.quorlite.agent.sql.shell.Database;
 import io.quorlite.agent.sql.shell.SqlErrors;
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.jdbc.QuorliteDataSource;
 import io.quorlite.jdbc.session.Session;
 import io.quorlite.jdbc.session.SessionException;
@@ -14,7 +16,7 @@ import io.quorlite.node.internal.admin.client.AdminClient;
 import io.quorlite.node.internal.admin.client.Endpoint;
 import io.quorlite.node.internal.admin.routes.DatabaseRoutes;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.remote.internal.RemoteDatabase;
 import io.quorlite.remote.internal.RemoteProvider;
 import java.net.UnixDomainSocketAddress;
@@ -93,13 +95,17 @@ public final class ClusterDatabase implements Database {
             }
             List<String> names = names(command);
             throw new AgentException(
-                    ExitCode.USAGE,
+                    ErrorKind.USAGE,
                     "NO_DATABASE",
                     "Database " + name + " does not exist.",
-                    (names.isEmpty() ? "" : "Existing databases: " + String.join(", ", names) + "\n")
-                            + "To create it: node-agent sql --create " + SqlCommand.openArguments(command, name)
-                            + command.global.dataDirOption()
-                            + (name.equals("token") ? "\nTo manage tokens: node-agent sql token --help" : ""));
+                    Advice.of(
+                            (names.isEmpty() ? "" : "Existing databases: " + String.join(", ", names) + "\n")
+                                    + "To create it: ",
+                            Step.of("sql", "--create " + SqlCommand.openArguments(command, name)),
+                            command.global.dataDirOption(),
+                            name.equals("token")
+                                    ? Advice.of("\nTo manage tokens: ", Step.of("sql token", "--help"))
+                                    : ""));
         }
     }
 
@@ -120,7 +126,7 @@ public final class ClusterDatabase implements Database {
             }
             return new QuorliteDataSource(overTcp(command, node, name, options), SHELL_OPTIONS);
         } catch (SessionException e) {
-            throw new AgentException(ExitCode.UNREACHABLE, "UNREACHABLE", e.getMessage(), "");
+            throw new AgentException(ErrorKind.UNREACHABLE, "UNREACHABLE", e.getMessage(), "");
         }
     }
 

@@ -8,17 +8,19 @@ import io.quorlite.agent.cli.common.NodePassphrase;
 import io.quorlite.agent.cli.common.ProgressLines;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.data.keys.ScratchSpace;
+import io.quorlite.agent.node.ExitCode;
 import io.quorlite.agent.sql.databases.ImportProgress;
 import io.quorlite.agent.sql.databases.SqliteFile;
 import io.quorlite.agent.sql.databases.Transfer;
 import io.quorlite.agent.sql.shell.SqlErrors;
-import io.quorlite.internal.support.Suggestion;
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.jdbc.DateConversion;
 import io.quorlite.jdbc.DateReport;
 import io.quorlite.jdbc.session.Condition;
 import io.quorlite.node.internal.admin.routes.DatabaseRoutes;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -116,7 +118,11 @@ final class ConvertDatesCommand extends AgentCommand {
             return ExitCode.OK;
         } catch (SQLException e) {
             throw Condition.DATE_CLASS.sqlState().equals(e.getSQLState())
-                    ? new AgentException(ExitCode.VERSION_SKEW, "NOT_FINALIZED", String.valueOf(e.getMessage()), "")
+                    ? new AgentException(
+                            ErrorKind.VERSION_SKEW,
+                            "NOT_FINALIZED",
+                            new Advice(String.valueOf(e.getMessage()), List.of(Step.of("upgrade finalize"))),
+                            "")
                     : SqlErrors.of(e);
         } finally {
             lines.endLine();
@@ -126,7 +132,7 @@ final class ConvertDatesCommand extends AgentCommand {
     private DateConversion conversion() {
         if (dateClass == null || zone == null) {
             throw new AgentException(
-                    ExitCode.USAGE,
+                    ErrorKind.USAGE,
                     "Specify how the dates were written: --date-class (integer, unless the application set date_class)"
                             + " and --zone (the time zone of the application's JVM).");
         }
@@ -134,9 +140,9 @@ final class ConvertDatesCommand extends AgentCommand {
             return new DateConversion(oldOptions(), ZoneId.of(zone), columns);
         } catch (DateTimeException e) {
             throw new AgentException(
-                    ExitCode.USAGE, "--zone: '" + zone + "' is not a time zone, such as UTC or Asia/Tokyo");
+                    ErrorKind.USAGE, "--zone: '" + zone + "' is not a time zone, such as UTC or Asia/Tokyo");
         } catch (IllegalArgumentException e) {
-            throw new AgentException(ExitCode.USAGE, String.valueOf(e.getMessage()));
+            throw new AgentException(ErrorKind.USAGE, String.valueOf(e.getMessage()));
         }
     }
 
@@ -192,7 +198,7 @@ final class ConvertDatesCommand extends AgentCommand {
                         Objects.toString(report.undoFile(), null)));
         if (!report.ready() && !dryRun) {
             throw new AgentException(
-                    ExitCode.USAGE,
+                    ErrorKind.USAGE,
                     "UNDECIDED_DATES",
                     report.problems().isEmpty()
                             ? "Some columns may hold dates, and are neither converted nor kept. Name each with --column."
@@ -216,7 +222,7 @@ final class ConvertDatesCommand extends AgentCommand {
         Path undoFile = report.undoFile();
         if (undoFile != null) {
             lines.say("To undo the conversion:  "
-                    + suggest("sql convert-dates", name, "--undo", Suggestion.quoted(undoFile.toString())));
+                    + suggest("sql convert-dates", name, "--undo", Step.quoted(undoFile.toString())));
             if (global.output == OutputForm.QUIET) {
                 out().println(undoFile);
             }
@@ -225,11 +231,9 @@ final class ConvertDatesCommand extends AgentCommand {
 
     private void sayNextCommand(DateReport report, ProgressLines lines) {
         List<String> words = new ArrayList<>(List.of(name));
-        oldOptions()
-                .forEach(
-                        (option, value) -> words.add("--" + option.replace('_', '-') + " " + Suggestion.quoted(value)));
-        words.add("--zone " + Suggestion.quoted(Objects.requireNonNull(zone)));
-        report.columnsToConfirm().forEach(column -> words.add("\\\n    --column " + Suggestion.quoted(column)));
+        oldOptions().forEach((option, value) -> words.add("--" + option.replace('_', '-') + " " + Step.quoted(value)));
+        words.add("--zone " + Step.quoted(Objects.requireNonNull(zone)));
+        report.columnsToConfirm().forEach(column -> words.add("\\\n    --column " + Step.quoted(column)));
         lines.say("To convert, replace any MEANING with one of those above, or with keep, and run:\n  "
                 + suggest("sql convert-dates", words.toArray(String[]::new)));
     }
@@ -237,7 +241,7 @@ final class ConvertDatesCommand extends AgentCommand {
     private void undo(Path file, ProgressLines lines) throws SQLException {
         if (spec.commandLine().getParseResult().hasMatchedOption("--column")) {
             throw new AgentException(
-                    ExitCode.USAGE, "--column cannot be used with --undo, which replaces the whole database");
+                    ErrorKind.USAGE, "--column cannot be used with --undo, which replaces the whole database");
         }
         ScratchSpace scratch = ScratchSpace.ofSqlite(System.getenv());
         try (SqliteFile copy = SqliteFile.open(file, scratch.directory(), scratch::has);

@@ -8,15 +8,18 @@ import io.quorlite.agent.cli.common.NewFile;
 import io.quorlite.agent.cli.common.ProgressLines;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.data.keys.ScratchSpace;
+import io.quorlite.agent.node.ExitCode;
 import io.quorlite.agent.sql.databases.ImportProgress;
 import io.quorlite.agent.sql.databases.SqliteFile;
 import io.quorlite.agent.sql.databases.Transfer;
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.node.internal.admin.client.AdminClient;
 import io.quorlite.node.internal.admin.routes.BackupRoute;
 import io.quorlite.node.internal.admin.routes.DatabaseRoutes;
 import io.quorlite.node.internal.host.config.Sizes;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.http.Json;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -91,7 +94,7 @@ public final class DatabaseCommands {
         public ExitCode execute() {
             AdminClient node = AdminClients.open(this);
             if (!ClusterDatabase.names(this).contains(name)) {
-                throw new AgentException(ExitCode.USAGE, "NO_DATABASE", "Database " + name + " does not exist.", "");
+                throw new AgentException(ErrorKind.USAGE, "NO_DATABASE", "Database " + name + " does not exist.", "");
             }
             Confirmation.ask(
                     this, "Delete database " + name + " and all its data, and revoke its tokens and permissions?");
@@ -160,13 +163,13 @@ public final class DatabaseCommands {
          */
         private AgentException unfinished(AgentException cause) {
             return new AgentException(
-                    cause.exitCode(),
+                    cause.kind(),
                     cause.code(),
-                    String.valueOf(cause.getMessage()),
-                    (cause.hint().isEmpty() ? "" : cause.hint() + "\n")
-                            + "The database was kept, and may be empty or incomplete. To delete it:  node-agent sql drop "
-                            + name
-                            + global.dataDirOption());
+                    Advice.of(cause),
+                    Advice.of(
+                            (cause.hint().isEmpty() ? "" : Advice.of(cause.hint(), "\n")),
+                            "The database was kept, and may be empty or incomplete. To delete it:  ",
+                            Step.of("sql drop", name)));
         }
     }
 
@@ -207,10 +210,7 @@ public final class DatabaseCommands {
             } catch (AgentException e) {
                 throw e.code().equals(BackupRoute.ENCRYPTION_REQUIRED)
                         ? new AgentException(
-                                e.exitCode(),
-                                e.code(),
-                                String.valueOf(e.getMessage()),
-                                "To export a plain SQLite file, add --no-encrypt.")
+                                e.kind(), e.code(), Advice.of(e), "To export a plain SQLite file, add --no-encrypt.")
                         : e;
             }
             lines.done("exported", Sizes.format(Files.size(target)) + " in " + target);

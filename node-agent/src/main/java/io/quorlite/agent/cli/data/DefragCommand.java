@@ -5,10 +5,11 @@ import io.quorlite.agent.admin.operations.RollingDefragmentation.Member;
 import io.quorlite.agent.cli.common.AdminClients;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.ProgressLines;
+import io.quorlite.agent.node.ExitCode;
 import io.quorlite.node.internal.admin.client.AdminClient;
 import io.quorlite.node.internal.host.config.DurationText;
 import io.quorlite.node.internal.host.config.Sizes;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.time.Duration;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -45,7 +46,7 @@ public final class DefragCommand extends AgentCommand {
             progress.say("Defragmentation is incomplete. Run the command again to resume. To see which nodes are"
                     + " down: " + suggest("status"));
         }
-        return complete ? ExitCode.OK : ExitCode.DEGRADED;
+        return complete ? ExitCode.OK : ExitCode.of(ErrorKind.DEGRADED);
     }
 
     private void report(Member member, ProgressLines progress) {

@@ -7,6 +7,7 @@ import io.quorlite.agent.data.keys.KeyFiles;
 import io.quorlite.agent.data.keys.KeyVersions;
 import io.quorlite.agent.data.keys.NodeKeys;
 import io.quorlite.backup.DamagedBackupException;
+import io.quorlite.common.internal.Advice;
 import io.quorlite.internal.backup.changes.LoggedData;
 import io.quorlite.internal.storage.directory.DirectoryInUseException;
 import io.quorlite.internal.storage.directory.StoppedDirectory;
@@ -15,8 +16,8 @@ import io.quorlite.node.internal.data.backup.BackupInputs;
 import io.quorlite.node.internal.data.restore.DecryptedFile;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.error.ErrorTranslator;
-import io.quorlite.node.internal.support.error.ExitCode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -46,10 +47,10 @@ final class KeySources {
                 throw e;
             }
             throw new AgentException(
-                    e.exitCode(),
+                    e.kind(),
                     e.code(),
-                    String.valueOf(e.getMessage()),
-                    e.hint() + "\nTo read the node's data directory without starting it, add --stopped.");
+                    Advice.of(e),
+                    Advice.of(e.hint(), "\nTo read the node's data directory without starting it, add --stopped."));
         }
     }
 
@@ -62,14 +63,14 @@ final class KeySources {
     static KeyVersions ofDirectory(AgentCommand command, String prefix, boolean stale) throws IOException {
         if (command.global.endpoint != null) {
             throw new AgentException(
-                    ExitCode.USAGE, "--stopped reads a local data directory and cannot be used with --endpoint");
+                    ErrorKind.USAGE, "--stopped reads a local data directory and cannot be used with --endpoint");
         }
         DataFolder folder = command.folder();
         List<String> doubts = new ArrayList<>();
         Consumer<String> doubt = reason -> {
             if (!stale) {
                 throw new AgentException(
-                        ExitCode.REFUSED_UNSAFE,
+                        ErrorKind.REFUSED_UNSAFE,
                         "MAY_LACK_WRITES",
                         "Refused: the data in " + folder.root() + " may lack acknowledged writes, because " + reason
                                 + ".",
@@ -83,7 +84,7 @@ final class KeySources {
                         return copyKeys(stopped, copyDirectory, doubt);
                     } catch (DirectoryInUseException e) {
                         throw new AgentException(
-                                ExitCode.CONFLICT,
+                                ErrorKind.CONFLICT,
                                 "IN_USE",
                                 "The node is running, starting or stopping: " + e.getMessage() + ".",
                                 "Omit --stopped to query the running node, or retry after it has stopped.");

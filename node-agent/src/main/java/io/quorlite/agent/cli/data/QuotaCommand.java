@@ -5,13 +5,14 @@ import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.GroupCommand;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.cli.output.TextTable;
+import io.quorlite.agent.node.ExitCode;
 import io.quorlite.node.internal.admin.routes.QuotaRoutes;
 import io.quorlite.node.internal.admin.routes.QuotaRoutes.QuotaList;
 import io.quorlite.node.internal.admin.routes.QuotaRoutes.QuotaRequest;
 import io.quorlite.node.internal.admin.routes.QuotaRoutes.QuotaView;
 import io.quorlite.node.internal.host.config.Sizes;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.http.Json;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -91,7 +92,7 @@ public final class QuotaCommand extends GroupCommand {
         public ExitCode execute() {
             if (bytes == null && keys == null && writesPerSecond == null) {
                 throw new AgentException(
-                        ExitCode.USAGE, "Give at least one of --bytes, --keys and --writes-per-second.");
+                        ErrorKind.USAGE, "Give at least one of --bytes, --keys and --writes-per-second.");
             }
             QuotaRequest request = new QuotaRequest(
                     prefix,
@@ -112,7 +113,7 @@ public final class QuotaCommand extends GroupCommand {
             }
             if (!size && !text.matches("[1-9][0-9]{0,17}")) {
                 throw new AgentException(
-                        ExitCode.USAGE, option + ": '" + text + "' is neither a positive number nor 'none'");
+                        ErrorKind.USAGE, option + ": '" + text + "' is neither a positive number nor 'none'");
             }
             return size ? Sizes.parse(option, text) : Long.parseLong(text);
         }

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,7 +23,7 @@ final class SqlArgument {
     static void requireIntact(String sql, Path commandLine) {
         if (sql.indexOf('\ufffd') >= 0 && !wasPassed(sql, commandLine)) {
             throw new AgentException(
-                    ExitCode.USAGE,
+                    ErrorKind.USAGE,
                     "ENCODING",
                     "The argument of -c is not valid text in the locale's encoding, so no statement was run.",
                     "Convert it to UTF-8, or pass it on standard input with --encoding.");

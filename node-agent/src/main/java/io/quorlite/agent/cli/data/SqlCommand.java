@@ -7,14 +7,17 @@ import io.quorlite.agent.cli.common.ProgressLines;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.cli.output.Terminal;
 import io.quorlite.agent.data.keys.KeyVersions;
+import io.quorlite.agent.node.ExitCode;
 import io.quorlite.agent.sql.kvsql.KeyTables;
 import io.quorlite.agent.sql.shell.Database;
 import io.quorlite.agent.sql.shell.Mode;
 import io.quorlite.agent.sql.shell.Shell;
 import io.quorlite.agent.sql.shell.ShellSettings;
 import io.quorlite.agent.sql.shell.TerminalPrompt;
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -106,7 +109,7 @@ public final class SqlCommand extends AgentCommand {
     @Override
     public ExitCode execute() throws Exception {
         if (revision < 0) {
-            throw new AgentException(ExitCode.USAGE, "--revision: must not be negative, but is " + revision);
+            throw new AgentException(ErrorKind.USAGE, "--revision: must not be negative, but is " + revision);
         }
         if (command != null) {
             SqlArgument.requireIntact(command, SqlArgument.OWN_COMMAND_LINE);
@@ -130,22 +133,22 @@ public final class SqlCommand extends AgentCommand {
         String chosen = chosen();
         if (kv == (chosen != null)) {
             throw new AgentException(
-                    ExitCode.USAGE,
+                    ErrorKind.USAGE,
                     "NO_DATABASE",
                     "Specify either a database name, or --kv for the key space.",
                     kv ? "" : knownDatabasesHint());
         }
         if (!stopped && spec.commandLine().getParseResult().hasMatchedOption("--stale")) {
-            throw new AgentException(ExitCode.USAGE, "--stale requires --kv --stopped");
+            throw new AgentException(ErrorKind.USAGE, "--stale requires --kv --stopped");
         }
         if (backup == null && backupSource.hasPoint()) {
-            throw new AgentException(ExitCode.USAGE, "--to-time and --to-revision require --kv --backup SOURCE");
+            throw new AgentException(ErrorKind.USAGE, "--to-time and --to-revision require --kv --backup SOURCE");
         }
         if (chosen == null) {
             return KeyTables.open(keys(), revision, new CopyProgress(new ProgressLines(global.output, err())));
         }
         if (backup != null || stopped || revision != 0 || !prefix.isEmpty()) {
-            throw new AgentException(ExitCode.USAGE, "--backup, --stopped, --revision and --prefix require --kv");
+            throw new AgentException(ErrorKind.USAGE, "--backup, --stopped, --revision and --prefix require --kv");
         }
         return ClusterDatabase.open(this, chosen, create);
     }
@@ -158,7 +161,7 @@ public final class SqlCommand extends AgentCommand {
         boolean typed = spec.commandLine().getParseResult().hasMatchedOption("--database");
         if (typed && name != null) {
             throw new AgentException(
-                    ExitCode.USAGE, "Specify only one database, not both " + name + " and " + database);
+                    ErrorKind.USAGE, "Specify only one database, not both " + name + " and " + database);
         }
         return name != null || kv && !typed ? name : database;
     }
@@ -173,11 +176,11 @@ public final class SqlCommand extends AgentCommand {
         return (sql.subcommands().containsKey(name) ? "--database " : "") + name;
     }
 
-    private String knownDatabasesHint() {
+    private CharSequence knownDatabasesHint() {
         try {
             List<String> names = ClusterDatabase.names(this);
             return names.isEmpty()
-                    ? "No SQL database exists yet. To create one: node-agent sql --create NAME" + global.dataDirOption()
+                    ? Advice.of("No SQL database exists yet. To create one: ", Step.of("sql", "--create NAME"))
                     : "Existing databases: " + String.join(", ", names);
         } catch (AgentException e) {
             return ""; // the node is unreachable
@@ -187,7 +190,7 @@ public final class SqlCommand extends AgentCommand {
     private KeyVersions keys() throws IOException {
         if (backup != null) {
             if (stopped) {
-                throw new AgentException(ExitCode.USAGE, "--backup and --stopped cannot be used together");
+                throw new AgentException(ErrorKind.USAGE, "--backup and --stopped cannot be used together");
             }
             return KeySources.ofBackup(this, backupSource, backup, prefix);
         }
@@ -223,7 +226,7 @@ public final class SqlCommand extends AgentCommand {
                     case QUIET -> Mode.CSV;
                     case YAML ->
                         throw new AgentException(
-                                ExitCode.USAGE,
+                                ErrorKind.USAGE,
                                 "sql does not support YAML output; use --mode table, csv, json or line");
                     default -> Mode.TABLE;
                 };

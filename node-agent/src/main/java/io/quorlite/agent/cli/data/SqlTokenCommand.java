@@ -6,13 +6,14 @@ import io.quorlite.agent.cli.common.GroupCommand;
 import io.quorlite.agent.cli.output.Output;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.cli.output.TextTable;
+import io.quorlite.agent.node.ExitCode;
 import io.quorlite.node.internal.admin.routes.SqlTokenRoutes;
 import io.quorlite.node.internal.admin.routes.SqlTokenRoutes.SqlTokenList;
 import io.quorlite.node.internal.admin.routes.SqlTokenRoutes.SqlTokenRequest;
 import io.quorlite.node.internal.admin.routes.SqlTokenRoutes.SqlTokenView;
 import io.quorlite.node.internal.host.config.DurationText;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -109,7 +110,7 @@ final class SqlTokenCommand extends GroupCommand {
         public ExitCode execute() {
             if (!id.matches("[0-9a-f]+")) { // keeps a secret that was passed by mistake out of the node's log
                 throw new AgentException(
-                        ExitCode.USAGE, "A token's ID has only hexadecimal digits; 'sql token list' shows the IDs.");
+                        ErrorKind.USAGE, "A token's ID has only hexadecimal digits; 'sql token list' shows the IDs.");
             }
             String reply = AdminClients.open(this).call("DELETE", SqlTokenRoutes.PATH + "/" + id, null, timeout(CALL));
             if (global.output.isMachine()) {

@@ -4,6 +4,7 @@ import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.GroupCommand;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.cli.output.TextTable;
+import io.quorlite.agent.node.ExitCode;
 import io.quorlite.node.internal.cluster.settings.SharedSettings;
 import io.quorlite.node.internal.host.config.ConfigFiles;
 import io.quorlite.node.internal.host.config.Configuration;
@@ -13,7 +14,7 @@ import io.quorlite.node.internal.host.config.SettingKey;
 import io.quorlite.node.internal.host.config.SettingText;
 import io.quorlite.node.internal.runtime.NodeSettings;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -106,7 +107,7 @@ public final class ConfigCommand extends GroupCommand {
         public ExitCode execute() {
             DataFolder folder = new DataFolder(options.dataDirectory(this, folder().root()));
             if (options.config != null && !java.nio.file.Files.exists(options.config)) {
-                throw new AgentException(ExitCode.USAGE, "configuration file " + options.config + " does not exist");
+                throw new AgentException(ErrorKind.USAGE, "configuration file " + options.config + " does not exist");
             }
             NodeSettings.of(load(this, options), folder.root(), "", "");
             if (global.output.isMachine()) {

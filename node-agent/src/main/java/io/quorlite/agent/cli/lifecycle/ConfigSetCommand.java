@@ -3,13 +3,16 @@ package io.quorlite.agent.cli.lifecycle;
 import io.quorlite.agent.cli.common.AdminClients;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.output.OutputForm;
+import io.quorlite.agent.node.ExitCode;
 import io.quorlite.agent.node.lifecycle.SettingsChange;
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.node.internal.host.config.ConfigFiles;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.host.config.SettingKey;
 import io.quorlite.node.internal.host.config.SettingText;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -59,14 +62,14 @@ public final class ConfigSetCommand extends AgentCommand {
         for (String assignment : assignments) {
             int equals = assignment.indexOf('=');
             if (equals <= 0) {
-                throw new AgentException(ExitCode.USAGE, "'" + assignment + "' is not of the form key=value");
+                throw new AgentException(ErrorKind.USAGE, "'" + assignment + "' is not of the form key=value");
             }
             SettingKey key = ConfigFiles.key(assignment.substring(0, equals).strip());
             if (key.change() == SettingKey.Change.FIXED) {
                 String reason = key.scope() == SettingKey.Scope.CLUSTER
                         ? " is a cluster-wide setting that the first node stores at init; config set cannot change it"
                         : " is fixed by init or join and cannot be changed";
-                throw new AgentException(ExitCode.USAGE, key.path() + reason);
+                throw new AgentException(ErrorKind.USAGE, key.path() + reason);
             }
             wanted.put(key, assignment.substring(equals + 1).strip());
         }
@@ -81,7 +84,11 @@ public final class ConfigSetCommand extends AgentCommand {
             printResult("ConfigurationChange", new Result(dropIn.toString(), settings));
         } else if (global.output != OutputForm.QUIET) {
             settings.forEach(setting -> out().println(String.format(
-                    Locale.ROOT, "%s = %s: %s", setting.key(), setting.value(), hint(setting.state()))));
+                    Locale.ROOT,
+                    "%s = %s: %s",
+                    setting.key(),
+                    setting.value(),
+                    hint(new Advice(setting.state(), List.of(Step.of("restart").in(folder().root())))))));
         }
     }
 }

@@ -4,15 +4,17 @@ import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.ProgressLines;
 import io.quorlite.agent.cli.output.KeyPresses;
 import io.quorlite.agent.cli.output.Terminal;
+import io.quorlite.agent.node.ExitCode;
 import io.quorlite.agent.observe.page.PageServer;
 import io.quorlite.agent.support.demo.DemoCluster;
 import io.quorlite.agent.support.demo.DemoNode;
 import io.quorlite.agent.support.demo.DemoWorkload;
-import io.quorlite.internal.support.Suggestion;
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.node.internal.host.config.DurationText;
 import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.error.ErrorTranslator;
-import io.quorlite.node.internal.support.error.ExitCode;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -51,10 +53,10 @@ public final class DemoCommand extends AgentCommand {
         Duration limit = time == null ? null : DurationText.parse("--for", time, "s");
         if (limit == null && !Terminal.isInteractive()) {
             throw new AgentException(
-                    ExitCode.USAGE,
+                    ErrorKind.USAGE,
                     "NO_TERMINAL",
                     "The interactive demo requires a terminal.",
-                    "To run it automatically: node-agent demo --for 30s");
+                    Advice.of("To run it automatically: ", Step.of("demo", "--for 30s")));
         }
         ProgressLines progress = new ProgressLines(this);
         long startNanos = System.nanoTime();
@@ -68,7 +70,7 @@ public final class DemoCommand extends AgentCommand {
                 progress.done(
                         "ask them",
                         "read the keys",
-                        "etcdctl --endpoints=" + Suggestion.quoted(endpoints(cluster)) + " get --prefix "
+                        "etcdctl --endpoints=" + Step.quoted(endpoints(cluster)) + " get --prefix "
                                 + DemoWorkload.prefix());
                 new Play(cluster, writes, progress).run(limit);
             }
@@ -211,7 +213,7 @@ public final class DemoCommand extends AgentCommand {
                 }
             }
             throw new AgentException(
-                    ExitCode.TIMEOUT,
+                    ErrorKind.TIMEOUT,
                     "The demo cluster did not recover within " + WAIT_SECONDS + " s. This machine may be overloaded.");
         }
 
@@ -231,7 +233,7 @@ public final class DemoCommand extends AgentCommand {
             DemoWorkload.ReadBack found = writes.readBack(cluster.nodes().indexOf(cluster.awaitLeader()));
             if (found.lost() > 0) {
                 throw new AgentException(
-                        ExitCode.CORRUPTION,
+                        ErrorKind.CORRUPTION,
                         String.format(
                                 Locale.ROOT,
                                 "%,d of %,d acknowledged writes were lost. This is a bug; please report it.",

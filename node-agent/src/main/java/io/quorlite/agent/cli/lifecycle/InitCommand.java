@@ -4,15 +4,15 @@ import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.Confirmation;
 import io.quorlite.agent.cli.common.ProgressLines;
 import io.quorlite.agent.cli.output.OutputForm;
+import io.quorlite.agent.node.ExitCode;
 import io.quorlite.agent.node.lifecycle.FirstNode;
-import io.quorlite.internal.support.Suggestion;
+import io.quorlite.common.internal.Step;
 import io.quorlite.node.internal.admin.api.NodeStatus;
 import io.quorlite.node.internal.cluster.pki.LeafIdentity;
 import io.quorlite.node.internal.cluster.pki.SpkiPin;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.host.sysinfo.HostChecks;
 import io.quorlite.node.internal.setup.NodeSetup;
-import io.quorlite.node.internal.support.error.ExitCode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
@@ -106,7 +106,7 @@ public final class InitCommand extends AgentCommand {
                 id,
                 seconds,
                 suggest("add-node")));
-        progress.say("Point kube-apiserver at:  --etcd-servers=" + Suggestion.quoted(socket));
+        progress.say("Point kube-apiserver at:  --etcd-servers=" + Step.quoted(socket));
         progress.lastStep(
                 "NewCluster",
                 new Result(

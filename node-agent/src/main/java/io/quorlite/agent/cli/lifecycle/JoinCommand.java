@@ -4,10 +4,12 @@ import io.quorlite.agent.cli.common.AdminClients;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.ProgressLines;
 import io.quorlite.agent.cli.common.StatusTable;
+import io.quorlite.agent.node.ExitCode;
 import io.quorlite.agent.node.lifecycle.JoiningNode;
 import io.quorlite.agent.node.lifecycle.OldData;
 import io.quorlite.agent.support.progress.ExitHook;
-import io.quorlite.internal.support.Suggestion;
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.node.internal.admin.api.ClusterStatus;
 import io.quorlite.node.internal.admin.api.ClusterStatus.Warning;
 import io.quorlite.node.internal.admin.api.MemberStatus;
@@ -23,7 +25,7 @@ import io.quorlite.node.internal.setup.StagingFolders;
 import io.quorlite.node.internal.setup.StartAction;
 import io.quorlite.node.internal.setup.StartIntent;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -133,10 +135,10 @@ public final class JoinCommand extends AgentCommand {
         boolean replaces = reset && OldData.exists(folder, action);
         if (replaces && !dryRun && DirectoryHolder.hasNode(folder)) {
             throw new AgentException(
-                    ExitCode.CONFLICT,
+                    ErrorKind.CONFLICT,
                     "RUNS",
                     "A node is running in " + folder.root() + ".",
-                    "Stop it first: node-agent stop" + Suggestion.dataDir(folder.root()));
+                    Advice.of("Stop it first: ", Step.of("stop").in(folder.root())));
         }
 
         // Existing data stays in place until the cluster has admitted this node.
@@ -188,9 +190,10 @@ public final class JoinCommand extends AgentCommand {
         }
         if (given.isEmpty()) {
             throw new AgentException(
-                    ExitCode.USAGE,
-                    "join requires a token or --token-file. To create a token: "
-                            + Suggestion.on("a member", "add-node"));
+                    ErrorKind.USAGE,
+                    Advice.of(
+                            "join requires a token or --token-file. To create a token: ",
+                            Step.on("a member", "add-node")));
         }
         return given;
     }

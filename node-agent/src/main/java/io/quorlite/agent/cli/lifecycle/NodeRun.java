@@ -1,11 +1,13 @@
 package io.quorlite.agent.cli.lifecycle;
 
 import io.quorlite.agent.cli.RunLineParser;
+import io.quorlite.agent.node.ExitCode;
 import io.quorlite.agent.node.RunningNode;
 import io.quorlite.agent.node.lifecycle.StartErrors;
 import io.quorlite.agent.observe.logging.AgentLogging;
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.datastore.DatastoreConfig;
-import io.quorlite.internal.support.Suggestion;
 import io.quorlite.node.internal.data.restore.FounderRestore;
 import io.quorlite.node.internal.data.restore.StartupSalvage;
 import io.quorlite.node.internal.host.config.Configuration;
@@ -23,7 +25,7 @@ import io.quorlite.node.internal.setup.StartAction;
 import io.quorlite.node.internal.setup.StartIntent;
 import io.quorlite.node.internal.setup.StartRefusedException;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.replication.PeerAddress;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -57,12 +59,12 @@ public record NodeRun(
         } catch (IOException | AgentException | StartRefusedException | IllegalArgumentException e) {
             String advice = new LastGoodConfig(new DataFolder(directory)).advice();
             AgentException error = StartErrors.translate(e);
-            boolean causedByData = error.exitCode() == ExitCode.CORRUPTION
+            boolean causedByData = error.kind() == ErrorKind.CORRUPTION
                     || Set.of("DATA_LOST", "CLUSTER_OVER").contains(error.code());
             if (advice.isEmpty() || causedByData) {
                 throw e;
             }
-            throw new AgentException(error.exitCode(), error.code(), error.text(), advice);
+            throw new AgentException(error.kind(), error.code(), error.text(), advice);
         }
     }
 
@@ -139,16 +141,17 @@ public record NodeRun(
             Finding finding = HostChecks.port(port, addressChange(port, node, folder, configuration));
             if (finding.verdict() == Finding.Verdict.REJECT) {
                 throw new AgentException(
-                        ExitCode.INTERNAL_ERROR,
+                        ErrorKind.INTERNAL_ERROR,
                         "PORT",
                         "The node did not start: " + finding.name() + " is " + finding.value() + ".",
-                        finding.advice());
+                        Advice.received(finding.advice(), finding.steps()));
             }
         }
     }
 
     /** Returns the way to give a port another address. Only {@code run} has options for that, unlike {@code start}. */
-    private static String addressChange(Port port, NodeSettings node, DataFolder folder, Configuration configuration) {
+    private static CharSequence addressChange(
+            Port port, NodeSettings node, DataFolder folder, Configuration configuration) {
         SettingKey key = Stream.of(SettingKey.values())
                 .filter(one -> one.option().equals(port.option()))
                 .findFirst()
@@ -160,12 +163,13 @@ public record NodeRun(
         if (origin.equals(key.option()) || !folder.isInitialised()) {
             return key.option() + " HOST:PORT";
         }
-        String directory = Suggestion.dataDir(folder.root());
         // the other members have to learn a new peer address
         return key == SettingKey.LISTEN_PEER && folder.hasData()
-                ? "stop all nodes, and run on each: node-agent recover set-addresses " + node.name() + "=HOST:PORT"
-                        + directory
-                : "node-agent config set " + key.path() + "=HOST:PORT" + directory;
+                ? Advice.of(
+                        "stop all nodes, and run on each: ",
+                        Step.of("recover set-addresses", node.name() + "=HOST:PORT")
+                                .in(folder.root()))
+                : Advice.of(Step.of("config set", key.path() + "=HOST:PORT").in(folder.root()));
     }
 
     /**

@@ -5,15 +5,17 @@ import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.Confirmation;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.node.BackgroundProcess;
+import io.quorlite.agent.node.ExitCode;
 import io.quorlite.agent.node.lifecycle.OldData;
-import io.quorlite.internal.support.Suggestion;
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.node.internal.admin.api.ClusterStatus;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.runtime.DirectoryHolder;
 import io.quorlite.node.internal.setup.DirectoryStart;
 import io.quorlite.node.internal.setup.StartIntent;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -54,7 +56,7 @@ public final class ResetCommand extends AgentCommand {
         Confirmation.ask(this, "Stop the node in " + folder.root() + " and move its data aside?");
         if (running.isPresent() && !background.stop(running.get(), timeout(STOP), () -> {})) {
             throw new AgentException(
-                    ExitCode.TIMEOUT,
+                    ErrorKind.TIMEOUT,
                     "The node (process " + running.get().pid() + ") did not stop before the timeout.");
         }
         Path aside = OldData.moveAside(folder);
@@ -65,7 +67,7 @@ public final class ResetCommand extends AgentCommand {
         } else {
             out().println("Moved the node's data to " + aside + ".");
             out().println("To restore it: " + OldData.undoCommand(folder, aside));
-            out().println("To delete it permanently: rm -r " + Suggestion.quoted(aside.toString()));
+            out().println("To delete it permanently: rm -r " + Step.quoted(aside.toString()));
         }
         return ExitCode.OK;
     }
@@ -80,19 +82,25 @@ public final class ResetCommand extends AgentCommand {
             cluster = AdminClients.local(this).clusterStatus(CALL);
         } catch (AgentException e) {
             throw new AgentException(
-                    ExitCode.REFUSED_UNSAFE,
+                    ErrorKind.REFUSED_UNSAFE,
                     "MEMBER",
-                    "Refused: the node is running, and its cluster membership cannot be checked: " + e.getMessage()
-                            + ". Stop it first: node-agent stop" + global.dataDirOption() + ". To override: --force",
+                    Advice.of(
+                            "Refused: the node is running, and its cluster membership cannot be checked: "
+                                    + e.getMessage() + ". Stop it first: ",
+                            Step.of("stop"),
+                            ". To override: --force"),
                     "");
         }
         if (cluster.members().size() > 1) {
             throw new AgentException(
-                    ExitCode.REFUSED_UNSAFE,
+                    ErrorKind.REFUSED_UNSAFE,
                     "MEMBER",
-                    "Refused: this node is one of " + cluster.members().size()
-                            + " members, and a reset would not remove it from the cluster. Leave the cluster first:"
-                            + " node-agent leave" + global.dataDirOption() + ". To override: --force",
+                    Advice.of(
+                            "Refused: this node is one of " + cluster.members().size()
+                                    + " members, and a reset would not remove it from the cluster. Leave the cluster first:"
+                                    + " ",
+                            Step.of("leave"),
+                            ". To override: --force"),
                     "");
         }
     }

@@ -1,7 +1,7 @@
 package io.quorlite.agent.cli.lifecycle;
 
 import io.quorlite.agent.cli.common.AgentCommand;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.agent.node.ExitCode;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;

@@ -5,11 +5,13 @@ import io.quorlite.agent.host.service.InstalledService;
 import io.quorlite.agent.host.service.InstalledService.InitSystem;
 import io.quorlite.agent.host.service.ServiceFile;
 import io.quorlite.agent.host.service.ServiceProgram;
-import io.quorlite.internal.support.Suggestion;
+import io.quorlite.agent.node.ExitCode;
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.setup.DirectoryStart;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -60,11 +62,14 @@ public final class ServiceCommands {
             InitSystem kind = initSystem == null ? InstalledService.initSystem() : initSystem;
             if (kind == InitSystem.NONE) {
                 throw new AgentException(
-                        ExitCode.USAGE,
+                        ErrorKind.USAGE,
                         "NO_INIT_SYSTEM",
                         "This host runs neither systemd nor OpenRC.",
-                        "Configure your process supervisor to run: node-agent run" + Suggestion.dataDir(folder.root())
-                                + "; or preview the service file: node-agent install --dry-run --init-system systemd");
+                        Advice.of(
+                                "Configure your process supervisor to run: ",
+                                Step.of("run").in(folder.root()),
+                                "; or preview the service file: ",
+                                Step.of("install", "--dry-run --init-system systemd")));
             }
             ServiceProgram own = ServiceProgram.ofThisProcess();
             ServiceProgram started = program == null ? own : own.named(program);

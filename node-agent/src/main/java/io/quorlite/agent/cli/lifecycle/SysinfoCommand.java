@@ -2,6 +2,7 @@ package io.quorlite.agent.cli.lifecycle;
 
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.FindingLines;
+import io.quorlite.agent.node.ExitCode;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.host.sysinfo.Finding;
 import io.quorlite.node.internal.host.sysinfo.Finding.Verdict;
@@ -10,7 +11,7 @@ import io.quorlite.node.internal.host.sysinfo.Port;
 import io.quorlite.node.internal.runtime.DirectoryHolder;
 import io.quorlite.node.internal.runtime.NodeSettings;
 import io.quorlite.node.internal.setup.NodeSetup;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -33,8 +34,8 @@ public final class SysinfoCommand extends AgentCommand {
         List<Finding> findings = new HostChecks(folder.root(), ports, force).run();
         FindingLines.show(this, "HostReport", findings);
         if (HostChecks.count(findings, Verdict.REJECT) > 0) {
-            return ExitCode.PREFLIGHT;
+            return ExitCode.of(ErrorKind.PREFLIGHT);
         }
-        return HostChecks.count(findings, Verdict.WARN) > 0 ? ExitCode.DEGRADED : ExitCode.OK;
+        return HostChecks.count(findings, Verdict.WARN) > 0 ? ExitCode.of(ErrorKind.DEGRADED) : ExitCode.OK;
     }
 }

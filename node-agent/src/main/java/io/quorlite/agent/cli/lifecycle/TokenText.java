@@ -3,7 +3,7 @@ package io.quorlite.agent.cli.lifecycle;
 import io.quorlite.node.internal.cluster.token.JoinToken;
 import io.quorlite.node.internal.cluster.token.MalformedTokenException;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 
 /** Parses join tokens, tolerating the artifacts of copy and paste. */
 public final class TokenText {
@@ -20,7 +20,7 @@ public final class TokenText {
         try {
             return JoinToken.parse(text.replaceAll(PASTE_ARTIFACTS, ""));
         } catch (MalformedTokenException e) {
-            throw new AgentException(ExitCode.TOKEN, "TOKEN_MALFORMED", String.valueOf(e.getMessage()), "");
+            throw new AgentException(ErrorKind.TOKEN, "TOKEN_MALFORMED", String.valueOf(e.getMessage()), "");
         }
     }
 }

@@ -5,12 +5,13 @@ import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.common.NewFile;
 import io.quorlite.agent.cli.common.ProgressLines;
 import io.quorlite.agent.cli.output.OutputForm;
+import io.quorlite.agent.node.ExitCode;
 import io.quorlite.agent.observe.inspection.BundleCollector;
 import io.quorlite.agent.observe.inspection.SupportBundle;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.host.config.Sizes;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.FileAlreadyExistsException;
@@ -68,7 +69,7 @@ public final class InspectCommand extends AgentCommand {
         folder.requireAccess();
         if (!Files.isDirectory(folder.root())) {
             throw new AgentException(
-                    ExitCode.USAGE,
+                    ErrorKind.USAGE,
                     "No node found in " + folder.root() + ". Specify its data directory with --data-dir DIR");
         }
     }

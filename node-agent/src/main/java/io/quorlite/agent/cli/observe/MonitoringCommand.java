@@ -8,11 +8,13 @@ import io.quorlite.agent.cli.common.ClientCertificate;
 import io.quorlite.agent.cli.common.GroupCommand;
 import io.quorlite.agent.cli.common.ProgressLines;
 import io.quorlite.agent.cli.output.OutputForm;
+import io.quorlite.agent.node.ExitCode;
 import io.quorlite.agent.observe.monitoring.ExportedFile;
 import io.quorlite.agent.observe.monitoring.ScrapeConfiguration;
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Pem;
+import io.quorlite.common.internal.Step;
 import io.quorlite.internal.storage.files.DurableFile;
-import io.quorlite.internal.support.Suggestion;
-import io.quorlite.jdbc.session.internal.Pem;
 import io.quorlite.node.internal.admin.api.ClusterStatus;
 import io.quorlite.node.internal.admin.api.MemberStatus;
 import io.quorlite.node.internal.admin.client.AdminClient;
@@ -21,7 +23,7 @@ import io.quorlite.node.internal.cluster.pki.EtcdCaller;
 import io.quorlite.node.internal.cluster.pki.ExternalDirectory;
 import io.quorlite.node.internal.cluster.pki.LeafIdentity;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.server.internal.access.CallerRole;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -110,9 +112,9 @@ public final class MonitoringCommand extends GroupCommand {
                     return issuance.issue(HOLDER, null);
                 }
                 throw new AgentException(
-                        e.exitCode(),
+                        e.kind(),
                         e.code(),
-                        String.valueOf(e.getMessage()),
+                        Advice.of(e),
                         "Choose another --dir, or issue a new certificate with --force.");
             }
         }
@@ -152,7 +154,7 @@ public final class MonitoringCommand extends GroupCommand {
                     .toList();
             if (targets.isEmpty()) {
                 throw new AgentException(
-                        ExitCode.UNREACHABLE, "No node has published its address yet. Retry in a moment.");
+                        ErrorKind.UNREACHABLE, "No node has published its address yet. Retry in a moment.");
             }
             return new ScrapeConfiguration(
                     cluster == null ? LeafIdentity.shortId(status.clusterId()) : cluster,
@@ -204,7 +206,7 @@ public final class MonitoringCommand extends GroupCommand {
                 certificate.warnings().forEach(text -> out().println("WARNING: " + hint(text)));
             }
             out().println("Try it: prometheus --config.file="
-                    + Suggestion.quoted(written.get(0).toString()));
+                    + Step.quoted(written.get(0).toString()));
             if (scrape.tls() != null) {
                 out().println("The Prometheus user must be able to read "
                         + scrape.tls().key() + ". " + scrape.tls().access());

@@ -6,10 +6,11 @@ import io.quorlite.agent.cli.common.Colours;
 import io.quorlite.agent.cli.common.StatusTable;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.cli.output.Terminal;
+import io.quorlite.agent.node.ExitCode;
 import io.quorlite.node.internal.admin.api.ClusterStatus;
 import io.quorlite.node.internal.admin.client.AdminClient;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.TimeUnit;
@@ -58,7 +59,7 @@ public final class StatusCommand extends AgentCommand {
         }
         long startNanos = System.nanoTime();
         Duration limit = timeout(Duration.ofDays(36_500));
-        ExitCode last = ExitCode.UNREACHABLE;
+        ExitCode last = ExitCode.of(ErrorKind.UNREACHABLE);
         while (true) {
             if (Terminal.isInteractive()) {
                 out().print("\u001b[H\u001b[2J");
@@ -66,7 +67,7 @@ public final class StatusCommand extends AgentCommand {
             try {
                 last = show(client.clusterStatus(CALL));
             } catch (AgentException e) {
-                last = e.exitCode();
+                last = ExitCode.of(e.kind());
                 out().println(hint(e.text())); // keep watching: the node may come back
             }
             long leftMillis = limit.minusNanos(System.nanoTime() - startNanos).toMillis();
@@ -115,7 +116,7 @@ public final class StatusCommand extends AgentCommand {
             TimeUnit.MILLISECONDS.sleep(WAIT_POLL_MILLIS);
         }
         throw new AgentException(
-                ExitCode.TIMEOUT,
+                ErrorKind.TIMEOUT,
                 "TIMEOUT",
                 "Timed out waiting for '" + level.name().toLowerCase(java.util.Locale.ROOT) + "' after "
                         + limit.toSeconds() + " s: " + last,
@@ -138,6 +139,6 @@ public final class StatusCommand extends AgentCommand {
         if (status.degraded() == null) {
             return ExitCode.OK;
         }
-        return status.hasNoLeader() ? ExitCode.NO_LEADER : ExitCode.DEGRADED;
+        return status.hasNoLeader() ? ExitCode.of(ErrorKind.NO_LEADER) : ExitCode.of(ErrorKind.DEGRADED);
     }
 }

@@ -4,12 +4,13 @@ import io.quorlite.agent.cli.common.AdminClients;
 import io.quorlite.agent.cli.common.AgentCommand;
 import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.cli.output.Terminal;
+import io.quorlite.agent.node.ExitCode;
 import io.quorlite.node.internal.admin.client.AdminClient;
 import io.quorlite.node.internal.admin.routes.TopRoute;
 import io.quorlite.node.internal.admin.server.StatusPage;
 import io.quorlite.node.internal.observe.activity.ClusterUsage;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
@@ -48,10 +49,10 @@ public final class TopCommand extends AgentCommand {
     @Override
     public ExitCode execute() throws Exception {
         if (limit < 1 || limit > TopRoute.LIMIT_MAX) {
-            throw new AgentException(ExitCode.USAGE, "--limit must be 1 to " + TopRoute.LIMIT_MAX + ", not " + limit);
+            throw new AgentException(ErrorKind.USAGE, "--limit must be 1 to " + TopRoute.LIMIT_MAX + ", not " + limit);
         }
         if (once && watch) {
-            throw new AgentException(ExitCode.USAGE, "--once and --watch exclude each other; give one of them");
+            throw new AgentException(ErrorKind.USAGE, "--once and --watch exclude each other; give one of them");
         }
         AdminClient client = AdminClients.open(this);
         boolean redraws = !once && !global.output.isMachine() && Terminal.isInteractive();
@@ -68,7 +69,7 @@ public final class TopCommand extends AgentCommand {
             try {
                 last = show(fetch(client), redraws);
             } catch (AgentException e) {
-                last = e.exitCode();
+                last = ExitCode.of(e.kind());
                 err().println(hint(e.text())); // keep watching: the node may come back
                 err().flush();
             }
@@ -91,6 +92,6 @@ public final class TopCommand extends AgentCommand {
             out().print(redraws ? "\u001b[H\u001b[2J" + text : watch ? text + "\n" : text);
         }
         out().flush();
-        return usage.isComplete() ? ExitCode.OK : ExitCode.DEGRADED;
+        return usage.isComplete() ? ExitCode.OK : ExitCode.of(ErrorKind.DEGRADED);
     }
 }

@@ -1,7 +1,7 @@
 package io.quorlite.agent.cli.output;
 
 import io.quorlite.internal.support.DaemonThreads;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -49,7 +49,7 @@ public final class KeyPresses implements AutoCloseable {
     /** Handles Ctrl-C. The first Ctrl-C is delivered as the quit key, and the second exits the process immediately. */
     private void interrupt() {
         if (interrupted.getAndSet(true)) {
-            System.exit(ExitCode.INTERRUPTED.number());
+            System.exit(ErrorKind.INTERRUPTED.number());
         }
         pressed.clear();
         pressed.offer(END);

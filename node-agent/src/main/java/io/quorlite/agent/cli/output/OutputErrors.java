@@ -1,7 +1,7 @@
 package io.quorlite.agent.cli.output;
 
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.replication.DiskFullException;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -63,7 +63,7 @@ public final class OutputErrors {
                 // an empty reason means that the repeated write succeeded: assume that the disk was briefly full
                 reason.isEmpty() || DiskFullException.isBehind(new IOException(reason));
         return new AgentException(
-                full ? ExitCode.NO_SPACE : ExitCode.INTERNAL_ERROR,
+                full ? ErrorKind.NO_SPACE : ErrorKind.INTERNAL_ERROR,
                 full ? "NO_SPACE" : "OUTPUT",
                 "Could not write all of the output" + (reason.isEmpty() ? "." : ": " + reason + "."),
                 "");

@@ -10,7 +10,7 @@ import io.quorlite.node.internal.host.config.SettingKey;
 import io.quorlite.node.internal.runtime.Peers;
 import io.quorlite.node.internal.setup.NodeSetup;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.progress.ProgressListener;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.PeerAddress;
@@ -110,7 +110,7 @@ public final class AddressChange {
     }
 
     private static AgentException usage(String problem) {
-        return new AgentException(ExitCode.USAGE, "Nothing was changed: " + problem + ".");
+        return new AgentException(ErrorKind.USAGE, "Nothing was changed: " + problem + ".");
     }
 
     /** Changes the settings and the self-signed certificates that name this node's own address. */

@@ -19,8 +19,8 @@ import io.quorlite.node.internal.runtime.Peers;
 import io.quorlite.node.internal.setup.DirectoryState;
 import io.quorlite.node.internal.setup.DirectorySurvey;
 import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.error.ErrorTranslator;
-import io.quorlite.node.internal.support.error.ExitCode;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.PeerAddress;
 import java.io.IOException;
@@ -108,7 +108,7 @@ public final class MemberProbes {
         } catch (DirectoryInUseException e) {
             return withoutLog(folder, State.RUNNING, e.getMessage());
         } catch (AgentException e) {
-            if (e.exitCode() != ExitCode.CORRUPTION) {
+            if (e.kind() != ErrorKind.CORRUPTION) {
                 throw e;
             }
             return withoutLog(folder, State.CORRUPT, "");

@@ -1,10 +1,11 @@
 package io.quorlite.agent.cluster.recover;
 
+import static io.quorlite.common.internal.Step.quoted;
+
 import io.quorlite.agent.cluster.recover.RecoverySurvey.Replica;
 import io.quorlite.agent.cluster.recover.RecoverySurvey.Source;
 import io.quorlite.agent.cluster.recover.RecoverySurvey.State;
 import io.quorlite.internal.raft.history.LogHistory.Ancestry;
-import io.quorlite.internal.support.Suggestion;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -240,7 +241,7 @@ public final class RecoveryPlanner {
                 commands.add(new Command(hostOf(running), "stop", "--yes"));
             }
             if (!running.equals(local)) {
-                String file = Suggestion.quoted(running.name() + ".json");
+                String file = quoted(running.name() + ".json");
                 commands.add(new Command(running.name(), "recover inspect", "-o", "json", ">", file));
                 positions.addAll(List.of("--position", file));
             }
@@ -289,7 +290,7 @@ public final class RecoveryPlanner {
     }
 
     private static Command preview(Source source) {
-        List<String> arguments = new ArrayList<>(List.of(Suggestion.quoted(source.location())));
+        List<String> arguments = new ArrayList<>(List.of(quoted(source.location())));
         if (source.timeline() != 0) {
             arguments.addAll(List.of("--timeline", Integer.toString(source.timeline())));
         }

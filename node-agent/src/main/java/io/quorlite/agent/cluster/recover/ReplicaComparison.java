@@ -2,7 +2,7 @@ package io.quorlite.agent.cluster.recover;
 
 import io.quorlite.internal.raft.history.LogHistory.Ancestry;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.util.List;
 
 /**
@@ -26,7 +26,7 @@ public final class ReplicaComparison {
             boolean hasMore = other.lacksCommitsOf(own);
             if (isRolledBack(own, other)) {
                 throw new AgentException(
-                        ExitCode.REFUSED_UNSAFE,
+                        ErrorKind.REFUSED_UNSAFE,
                         "HISTORIES_DIVERGED",
                         "Refused: " + other.name() + " has committed entries that " + own.name() + " lacks"
                                 + (hasMore ? ", and " + own.name() + " has some that " + other.name() + " lacks" : "")
@@ -38,7 +38,7 @@ public final class ReplicaComparison {
             }
             if (lags(own, other)) {
                 throw new AgentException(
-                        ExitCode.REFUSED_UNSAFE,
+                        ErrorKind.REFUSED_UNSAFE,
                         "NOT_THE_LONGEST_LOG",
                         "Refused: the Raft log of " + other.name() + " (term " + other.lastTerm() + ", index "
                                 + other.lastIndex() + ") is more up to date than that of " + own.name() + " (term "
@@ -52,7 +52,7 @@ public final class ReplicaComparison {
     static void requireSameCluster(LogEnd own, LogEnd other) {
         if (!other.clusterId().equals(own.clusterId())) {
             throw new AgentException(
-                    ExitCode.CONFLICT,
+                    ErrorKind.CONFLICT,
                     "OTHER_CLUSTER",
                     other.name() + " belongs to cluster " + other.clusterId() + ", but this node belongs to cluster "
                             + own.clusterId() + ".",

@@ -1,13 +1,14 @@
 package io.quorlite.agent.cluster.recover;
 
 import io.quorlite.agent.node.StopAdvice;
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.datastore.internal.LogPosition;
 import io.quorlite.datastore.internal.QuorumLoss;
 import io.quorlite.internal.raft.history.LogHistory;
 import io.quorlite.internal.salvage.Salvage;
 import io.quorlite.internal.storage.directory.StoppedDirectory;
 import io.quorlite.internal.storage.sqlite.StorageException;
-import io.quorlite.internal.support.Suggestion;
 import io.quorlite.node.internal.admin.api.NodeStatus;
 import io.quorlite.node.internal.admin.client.AdminClient;
 import io.quorlite.node.internal.host.config.Configuration;
@@ -16,8 +17,8 @@ import io.quorlite.node.internal.runtime.DirectoryHolder;
 import io.quorlite.node.internal.runtime.NodeSettings;
 import io.quorlite.node.internal.runtime.Peers;
 import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.error.ErrorTranslator;
-import io.quorlite.node.internal.support.error.ExitCode;
 import io.quorlite.node.internal.support.progress.ProgressListener;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.PeerAddress;
@@ -59,10 +60,10 @@ public record StoppedReplica(DataFolder folder, LogPosition position, LogHistory
     static void requireStopped(Path directory) throws IOException {
         if (DirectoryHolder.hasNode(new DataFolder(directory))) {
             throw new AgentException(
-                    ExitCode.CONFLICT,
+                    ErrorKind.CONFLICT,
                     "RUNS",
                     "The node in " + directory + " is still running.",
-                    "Stop it first: node-agent stop" + Suggestion.dataDir(directory));
+                    Advice.of("Stop it first: ", Step.of("stop").in(directory)));
         }
     }
 
@@ -89,7 +90,7 @@ public record StoppedReplica(DataFolder folder, LogPosition position, LogHistory
                 progress.done(member.name(), "not reachable");
             } else if (status.ready()) {
                 throw new AgentException(
-                        ExitCode.REFUSED_UNSAFE,
+                        ErrorKind.REFUSED_UNSAFE,
                         "CLUSTER_WORKS",
                         "Refused: " + member.name()
                                 + " is serving requests, so the cluster has quorum. Start this node; it catches up automatically.",
@@ -121,7 +122,7 @@ public record StoppedReplica(DataFolder folder, LogPosition position, LogHistory
      * for example about an expired certificate, or its Raft port accepts connections.
      */
     private static void requireDown(Member member, AgentException error) {
-        if (error.exitCode() != ExitCode.UNREACHABLE || Peers.acceptsConnections(member.peerAddress(), CALL_MILLIS)) {
+        if (error.kind() != ErrorKind.UNREACHABLE || Peers.acceptsConnections(member.peerAddress(), CALL_MILLIS)) {
             throw running(
                     member,
                     "a process is listening at the address of " + member.name() + ", but its status cannot be queried: "
@@ -131,11 +132,14 @@ public record StoppedReplica(DataFolder folder, LogPosition position, LogHistory
 
     private static AgentException running(Member member, String problem) {
         return new AgentException(
-                ExitCode.REFUSED_UNSAFE,
+                ErrorKind.REFUSED_UNSAFE,
                 "REPLICA_RUNS",
                 "Refused: " + problem
                         + ", and pass its log position with --position (or its data directory with --compare).",
-                "To get the position: " + Suggestion.on(member.name(), "stop") + "; "
-                        + Suggestion.on(member.name(), "recover inspect -o json"));
+                Advice.of(
+                        "To get the position: ",
+                        Step.on(member.name(), "stop"),
+                        "; ",
+                        Step.on(member.name(), "recover inspect", "-o json")));
     }
 }

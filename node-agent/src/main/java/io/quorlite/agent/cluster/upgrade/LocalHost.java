@@ -3,6 +3,8 @@ package io.quorlite.agent.cluster.upgrade;
 import io.quorlite.agent.host.service.InstalledService;
 import io.quorlite.agent.host.service.ServiceProgram;
 import io.quorlite.agent.node.BackgroundProcess;
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.internal.storage.directory.StoppedDirectory;
 import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.internal.support.FileTrees;
@@ -11,7 +13,7 @@ import io.quorlite.node.internal.admin.client.AdminClient;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.host.config.Version;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.progress.ProgressListener;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -67,7 +69,7 @@ final class LocalHost implements NodeHost {
             background.requireOwner();
         } else if (!System.getProperty("user.name").equals("root")) {
             throw new AgentException(
-                    ExitCode.REFUSED_UNSAFE,
+                    ErrorKind.REFUSED_UNSAFE,
                     "NOT_ROOT",
                     "This node runs as the system service " + service.get().name()
                             + ", and switching the service to another version requires root.",
@@ -82,12 +84,17 @@ final class LocalHost implements NodeHost {
                 : Supervisor.of(process.get().pid(), folder.log());
         if (supervisor.isPresent()) {
             throw new AgentException(
-                    ExitCode.REFUSED_UNSAFE,
+                    ErrorKind.REFUSED_UNSAFE,
                     "SUPERVISED",
-                    "This node is managed by " + supervisor.get()
-                            + ", a service that was not created by 'node-agent install'.",
-                    "Change that service to run " + BackgroundProcess.launcher().get(0)
-                            + ", then restart it while all nodes are healthy. To check their health: node-agent status");
+                    Advice.of(
+                            "This node is managed by " + supervisor.get() + ", a service that was not created by '",
+                            Step.of("install"),
+                            "'."),
+                    Advice.of(
+                            "Change that service to run "
+                                    + BackgroundProcess.launcher().get(0)
+                                    + ", then restart it while all nodes are healthy. To check their health: ",
+                            Step.of("status")));
         }
     }
 

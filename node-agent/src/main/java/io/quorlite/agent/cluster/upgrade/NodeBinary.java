@@ -1,7 +1,7 @@
 package io.quorlite.agent.cluster.upgrade;
 
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -38,7 +38,7 @@ public record NodeBinary(
         Path process = Path.of("/proc", String.valueOf(pid));
         if (!Files.isReadable(process.resolve("environ"))) {
             throw new AgentException(
-                    ExitCode.REFUSED_UNSAFE,
+                    ErrorKind.REFUSED_UNSAFE,
                     "PROCESS_HIDDEN",
                     "Cannot read how the node (process " + pid + ") was started, which is needed to restart it.",
                     "Run the command as the node's user or as root.");
@@ -82,7 +82,7 @@ public record NodeBinary(
         int main = line.indexOf(MAIN);
         if (main < 0) {
             throw new AgentException(
-                    ExitCode.REFUSED_UNSAFE,
+                    ErrorKind.REFUSED_UNSAFE,
                     "NOT_A_NODE",
                     "The data directory is in use by an application other than node-agent: " + line.get(0) + ".",
                     "To upgrade an embedded datastore, upgrade the application that embeds it.");

@@ -1,10 +1,12 @@
 package io.quorlite.agent.cluster.upgrade;
 
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.internal.storage.files.DataFile;
 import io.quorlite.members.Release;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.progress.ProgressListener;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -127,11 +129,13 @@ public final class NodeUpgrade {
     private NodeBinary running() throws IOException {
         return host.running()
                 .orElseThrow(() -> new AgentException(
-                        ExitCode.UNREACHABLE,
+                        ErrorKind.UNREACHABLE,
                         "NOT_RUNNING",
                         "The node in " + folder.root() + " is not running.",
-                        "Start it with the version that it ran before, then run this command again. Or start it"
-                                + " with this version, which leaves no rollback: node-agent start"));
+                        Advice.of(
+                                "Start it with the version that it ran before, then run this command again. Or start it"
+                                        + " with this version, which leaves no rollback: ",
+                                Step.of("start"))));
     }
 
     /**
@@ -168,7 +172,7 @@ public final class NodeUpgrade {
     /** Reverts an interrupted upgrade, because the operator has requested a rollback. */
     private void revert(UpgradeState change) throws IOException, InterruptedException {
         try {
-            resume(change.failed(new AgentException(ExitCode.INTERRUPTED, "The upgrade was interrupted.")));
+            resume(change.failed(new AgentException(ErrorKind.INTERRUPTED, "The upgrade was interrupted.")));
         } catch (AgentException error) {
             if (!error.code().equals(VersionSwitch.TAKEN_BACK)) {
                 throw error;

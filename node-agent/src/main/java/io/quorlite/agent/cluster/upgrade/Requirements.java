@@ -1,9 +1,11 @@
 package io.quorlite.agent.cluster.upgrade;
 
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.members.Release;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -30,7 +32,7 @@ final class Requirements {
             throw skew(
                     "Cannot downgrade: the node runs version " + running.version() + ", and this binary is version "
                             + target.version() + ".",
-                    "To return to the node's previous version: node-agent upgrade rollback");
+                    Advice.of("To return to the node's previous version: ", Step.of("upgrade rollback")));
         }
         String obstacle = to.get().obstacle(cluster);
         if (obstacle != null) {
@@ -38,7 +40,9 @@ final class Requirements {
             throw skew(
                     capitalised(obstacle) + ".",
                     unfinished
-                            ? "The previous upgrade has not been finalized. Finalize it first: node-agent upgrade finalize"
+                            ? Advice.of(
+                                    "The previous upgrade has not been finalized. Finalize it first: ",
+                                    Step.of("upgrade finalize"))
                             : "");
         }
     }
@@ -47,8 +51,8 @@ final class Requirements {
         return Character.toUpperCase(text.charAt(0)) + text.substring(1);
     }
 
-    private static AgentException skew(String message, String hint) {
-        return new AgentException(ExitCode.VERSION_SKEW, "VERSION_SKEW", message, hint);
+    private static AgentException skew(String message, CharSequence hint) {
+        return new AgentException(ErrorKind.VERSION_SKEW, "VERSION_SKEW", message, hint);
     }
 
     /**
@@ -58,12 +62,14 @@ final class Requirements {
     static void requireSeparateInstall(NodeBinary running, NodeBinary target) {
         if (running.command().equals(target.command())) {
             throw new AgentException(
-                    ExitCode.REFUSED_UNSAFE,
+                    ErrorKind.REFUSED_UNSAFE,
                     "REPLACED",
                     "Version " + target.version() + " was installed over version " + running.version()
                             + ", which the node still runs, so a rollback would be impossible.",
-                    "Install each version in its own directory. Or upgrade without the option to roll back:"
-                            + " node-agent restart");
+                    Advice.of(
+                            "Install each version in its own directory. Or upgrade without the option to roll back:"
+                                    + " ",
+                            Step.of("restart")));
         }
     }
 
@@ -83,8 +89,9 @@ final class Requirements {
         return skew(
                 "Cannot roll back: the cluster is finalized at version " + cluster
                         + ", and older versions cannot open its data.",
-                "To return to the state before the upgrade, restore a backup from that time: node-agent"
-                        + " backup list");
+                Advice.of(
+                        "To return to the state before the upgrade, restore a backup from that time: ",
+                        Step.of("backup list")));
     }
 
     /** Returns the error that explains why the node has no version to roll back to. */
@@ -92,7 +99,7 @@ final class Requirements {
         return Release.of(running.version()).filter(cluster::equals).isPresent()
                 ? finalizedError(cluster)
                 : new AgentException(
-                        ExitCode.CONFLICT,
+                        ErrorKind.CONFLICT,
                         "NOT_UPGRADED",
                         "Nothing to roll back: this node was not upgraded with 'upgrade run', or has already been"
                                 + " rolled back. It runs version " + running.version() + ".",
@@ -104,7 +111,7 @@ final class Requirements {
         Path launcher = Path.of(former.command().get(0));
         if (!Files.isExecutable(launcher)) {
             throw new AgentException(
-                    ExitCode.CONFLICT,
+                    ErrorKind.CONFLICT,
                     "PROGRAM_GONE",
                     "Version " + former.version() + " is needed for a rollback, but " + launcher
                             + " is missing or not executable.",
@@ -120,7 +127,7 @@ final class Requirements {
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         if (process.waitFor() != 0) {
             throw new AgentException(
-                    ExitCode.USAGE,
+                    ErrorKind.USAGE,
                     "SETTINGS",
                     "Version " + former.version() + " rejects the current configuration: " + output.strip(),
                     "Remove the settings that this older version does not support from " + folder.config()

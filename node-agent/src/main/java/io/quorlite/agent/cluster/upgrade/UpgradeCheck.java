@@ -1,5 +1,8 @@
 package io.quorlite.agent.cluster.upgrade;
 
+import io.quorlite.agent.node.ExitCode;
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.members.Release;
 import io.quorlite.node.internal.admin.api.ClusterStatus;
 import io.quorlite.node.internal.admin.api.MemberStatus;
@@ -13,7 +16,7 @@ import io.quorlite.node.internal.host.config.Sizes;
 import io.quorlite.node.internal.host.config.Version;
 import io.quorlite.node.internal.host.sysinfo.Finding;
 import io.quorlite.node.internal.host.sysinfo.Finding.Verdict;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -92,9 +95,9 @@ public final class UpgradeCheck {
         if (has(findings, Verdict.REJECT)) {
             boolean versions =
                     findings.stream().anyMatch(one -> one.name().equals(VERSIONS) && one.verdict() == Verdict.REJECT);
-            return versions ? ExitCode.VERSION_SKEW : ExitCode.PREFLIGHT;
+            return versions ? ExitCode.of(ErrorKind.VERSION_SKEW) : ExitCode.of(ErrorKind.PREFLIGHT);
         }
-        return has(findings, Verdict.WARN) ? ExitCode.DEGRADED : ExitCode.OK;
+        return has(findings, Verdict.WARN) ? ExitCode.of(ErrorKind.DEGRADED) : ExitCode.OK;
     }
 
     private static boolean has(List<Finding> findings, Verdict verdict) {
@@ -140,7 +143,7 @@ public final class UpgradeCheck {
                         "members",
                         obstacle.get(),
                         Verdict.WARN,
-                        "the upgrade waits until this is resolved; for details: node-agent status");
+                        Advice.of("the upgrade waits until this is resolved; for details: ", Step.of("status")));
     }
 
     private static Finding clients(ClusterStatus status) {
@@ -167,7 +170,10 @@ public final class UpgradeCheck {
                         "last backup",
                         text,
                         Verdict.WARN,
-                        "run node-agent backup create before you upgrade; this check sees only scheduled backups")
+                        Advice.of(
+                                "run ",
+                                Step.of("backup create"),
+                                " before you upgrade; this check sees only scheduled backups"))
                 : pass("last backup", text);
     }
 
@@ -202,7 +208,7 @@ public final class UpgradeCheck {
                         "settings",
                         String.join(", ", changed),
                         Verdict.WARN,
-                        "to keep an old value: node-agent config set KEY=VALUE");
+                        Advice.of("to keep an old value: ", Step.of("config set", "KEY=VALUE")));
     }
 
     private static String shown(String value) {

@@ -2,6 +2,8 @@ package io.quorlite.agent.cluster.upgrade;
 
 import io.quorlite.agent.data.migration.ClientCredentials;
 import io.quorlite.agent.data.migration.EtcdConnection;
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.members.Release;
 import io.quorlite.node.internal.admin.api.ClusterStatus;
 import io.quorlite.node.internal.admin.api.MemberStatus;
@@ -10,7 +12,7 @@ import io.quorlite.node.internal.admin.client.AdminClient;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.runtime.Peers;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.progress.ProgressListener;
 import io.quorlite.replication.PeerAddress;
 import java.nio.file.Files;
@@ -131,7 +133,7 @@ final class UpgradeCoordinator {
      * retries. Rethrows any other error.
      */
     private static String transientReason(AgentException error) {
-        if (error.exitCode() != ExitCode.TIMEOUT && error.exitCode() != ExitCode.NO_LEADER) {
+        if (error.kind() != ErrorKind.TIMEOUT && error.kind() != ErrorKind.NO_LEADER) {
             throw error;
         }
         return "the node timed out or has no leader";
@@ -156,11 +158,11 @@ final class UpgradeCoordinator {
             // the last attempt may have acquired the lock although its request failed
             var unused = tryRelease(self, true);
             throw new AgentException(
-                    ExitCode.DEGRADED,
+                    ErrorKind.DEGRADED,
                     "NOT_ITS_TURN",
                     "Timed out after " + timeout.toSeconds() + " s waiting to restart this node (" + reason
                             + "). Nothing was changed.",
-                    "For details: node-agent status");
+                    Advice.of("For details: ", Step.of("status")));
         }
         progress.inProgress("upgrade", "waiting: " + reason);
         TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);

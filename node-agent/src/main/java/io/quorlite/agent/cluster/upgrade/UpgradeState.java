@@ -1,7 +1,7 @@
 package io.quorlite.agent.cluster.upgrade;
 
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,9 +38,13 @@ public record UpgradeState(
      * The stored form of the error that made an upgrade or rollback fail. After such an error, the node returns to its
      * previous version.
      */
-    public record Failure(ExitCode exitCode, String code, String message, String hint) {
+    public record Failure(ErrorKind exitCode, String code, String message, String hint) {
         static Failure of(AgentException error) {
-            return new Failure(error.exitCode(), error.code(), String.valueOf(error.getMessage()), error.hint());
+            return new Failure(
+                    error.kind(),
+                    error.code(),
+                    String.valueOf(error.getMessage()),
+                    error.hint().text());
         }
     }
 

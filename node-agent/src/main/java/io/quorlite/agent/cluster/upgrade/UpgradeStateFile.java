@@ -1,9 +1,11 @@
 package io.quorlite.agent.cluster.upgrade;
 
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.http.Json;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -36,10 +38,10 @@ public final class UpgradeStateFile {
         if (channel.tryLock() == null) {
             channel.close();
             throw new AgentException(
-                    ExitCode.CONFLICT,
+                    ErrorKind.CONFLICT,
                     "UNDER_WAY",
                     "Another upgrade or rollback is in progress on this node.",
-                    "Wait for it to finish. To check its progress: node-agent upgrade");
+                    Advice.of("Wait for it to finish. To check its progress: ", Step.of("upgrade")));
         }
         return channel;
     }

@@ -1,11 +1,11 @@
 package io.quorlite.agent.cluster.upgrade;
 
 import io.quorlite.agent.cluster.upgrade.UpgradeState.Failure;
-import io.quorlite.agent.cluster.upgrade.UpgradeState.Step;
-import io.quorlite.internal.support.Suggestion;
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.error.ErrorTranslator;
-import io.quorlite.node.internal.support.error.ExitCode;
 import io.quorlite.node.internal.support.progress.ProgressListener;
 import java.io.IOException;
 import java.util.Objects;
@@ -44,13 +44,13 @@ final class VersionSwitch {
      */
     void run(UpgradeState change) throws IOException, InterruptedException {
         UpgradeState now = change;
-        if (now.step() == Step.LEAVING) {
+        if (now.step() == UpgradeState.Step.LEAVING) {
             now = stopOld(now);
         }
-        if (now.step() == Step.ARRIVING) {
+        if (now.step() == UpgradeState.Step.ARRIVING) {
             now = startNew(now);
         }
-        if (now.step() == Step.RETURNING) {
+        if (now.step() == UpgradeState.Step.RETURNING) {
             revert(now);
         }
     }
@@ -72,7 +72,7 @@ final class VersionSwitch {
                 return persist(change.failed(ErrorTranslator.toAgentException(e)));
             }
         }
-        return persist(change.at(Step.ARRIVING));
+        return persist(change.at(UpgradeState.Step.ARRIVING));
     }
 
     private UpgradeState startNew(UpgradeState change) throws IOException, InterruptedException {
@@ -84,7 +84,7 @@ final class VersionSwitch {
         }
         progress.done("started", "version " + change.to().version());
         host.deleteDatabaseCopy();
-        return persist(change.at(Step.DONE));
+        return persist(change.at(UpgradeState.Step.DONE));
     }
 
     private void revert(UpgradeState change) throws IOException, InterruptedException {
@@ -93,7 +93,7 @@ final class VersionSwitch {
             host.start(change.from());
         } catch (IOException | AgentException e) {
             AgentException error = ErrorTranslator.toAgentException(e);
-            if (error.exitCode() == ExitCode.TIMEOUT) {
+            if (error.kind() == ErrorKind.TIMEOUT) {
                 // The node is running but not ready, for example because there is no quorum. Its data is not at fault,
                 // so do not restore the database copy.
                 served = "is running again (not ready yet)";
@@ -103,7 +103,7 @@ final class VersionSwitch {
         }
         progress.done("as before", "reverted", "version " + change.from().version() + " " + served);
         host.deleteDatabaseCopy();
-        persist(change.at(Step.TAKEN_BACK));
+        persist(change.at(UpgradeState.Step.TAKEN_BACK));
         Failure reason = Objects.requireNonNull(change.failure());
         throw new AgentException(
                 reason.exitCode(),
@@ -129,15 +129,19 @@ final class VersionSwitch {
     private static AgentException down(UpgradeState change, AgentException last) {
         Failure first = Objects.requireNonNull(change.failure());
         return new AgentException(
-                last.exitCode(),
+                last.kind(),
                 NODE_DOWN,
                 "The node is down: neither version could be started.\nVersion "
                         + change.to().version() + ": " + first.message() + "\nVersion "
                         + change.from().version() + ": " + last.getMessage(),
-                "The other nodes have the data, so replace this node: "
-                        + Suggestion.on("another node", "remove-node NAME") + "; "
-                        + Suggestion.on("another node", "add-node")
-                        + ". Then on this host: node-agent join --reset TOKEN. In a single-node cluster, restore a"
-                        + " backup instead: node-agent restore BACKUP");
+                Advice.of(
+                        "The other nodes have the data, so replace this node: ",
+                        Step.on("another node", "remove-node", "NAME"),
+                        "; ",
+                        Step.on("another node", "add-node"),
+                        ". Then on this host: ",
+                        Step.of("join", "--reset TOKEN"),
+                        ". In a single-node cluster, restore a" + " backup instead: ",
+                        Step.of("restore", "BACKUP")));
     }
 }

@@ -5,7 +5,7 @@ import io.quorlite.internal.kvstore.table.StorePosition;
 import io.quorlite.internal.lease.Lease;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -40,7 +40,7 @@ public final class FileKeys implements KeyVersions {
         long compacted = extent().compacted();
         if (revision < compacted) {
             throw new AgentException(
-                    ExitCode.USAGE,
+                    ErrorKind.USAGE,
                     COMPACTED,
                     "Revision " + revision + " has been compacted; the oldest available revision is " + compacted + ".",
                     "");

@@ -3,7 +3,7 @@ package io.quorlite.agent.data.keys;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyValue;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -52,7 +52,7 @@ public interface KeyReader extends AutoCloseable {
         return filter(kv -> {
             if (last[0] != null && last[0].compareTo(kv.key()) >= 0) {
                 throw new AgentException(
-                        ExitCode.INTERNAL_ERROR,
+                        ErrorKind.INTERNAL_ERROR,
                         "the store returned keys out of order: " + kv.key() + " came after " + last[0]);
             }
             last[0] = kv.key();

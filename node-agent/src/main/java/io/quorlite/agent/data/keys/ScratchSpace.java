@@ -1,7 +1,7 @@
 package io.quorlite.agent.data.keys;
 
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileStore;
@@ -59,7 +59,7 @@ public record ScratchSpace(Path directory, long spareBytes) {
     public void require() throws IOException {
         if (!fits(0)) {
             throw new AgentException(
-                    ExitCode.NO_SPACE,
+                    ErrorKind.NO_SPACE,
                     "NO_SPACE",
                     "Not enough free disk space in " + directory + " for copied keys, temporary tables and sorting.",
                     "Copy fewer keys, for example with --prefix /registry/pods/, or set SQLITE_TMPDIR to"

@@ -2,10 +2,10 @@ package io.quorlite.agent.data.migration;
 
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
-import io.quorlite.jdbc.session.internal.Pem;
+import io.quorlite.common.internal.Pem;
 import io.quorlite.node.internal.host.config.TextFile;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.server.internal.grpc.NativeTlsPolicy;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -35,7 +35,7 @@ public record ClientCredentials(
     SslContext context(String address) {
         if (authority == null) {
             throw new AgentException(
-                    ExitCode.IDENTITY,
+                    ErrorKind.IDENTITY,
                     "NO_CA",
                     "Cannot verify the certificate of " + address + ": no CA certificate was given.",
                     "Pass the CA certificate with " + option
@@ -48,12 +48,12 @@ public record ClientCredentials(
             if (certificate != null && key != null) {
                 context.keyManager(Pem.privateKey(TextFile.read(key)), Pem.certificates(TextFile.read(certificate)));
             } else if (certificate != null || key != null) {
-                throw new AgentException(ExitCode.USAGE, option + "cert and " + option + "key must be used together");
+                throw new AgentException(ErrorKind.USAGE, option + "cert and " + option + "key must be used together");
             }
             return context.build();
         } catch (GeneralSecurityException | IOException | IllegalArgumentException e) {
             throw new AgentException(
-                    ExitCode.IDENTITY,
+                    ErrorKind.IDENTITY,
                     "cannot load the TLS certificates or key for " + address + ": " + e.getMessage());
         }
     }

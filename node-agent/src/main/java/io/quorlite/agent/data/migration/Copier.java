@@ -6,7 +6,7 @@ import io.quorlite.agent.data.keys.KeyReader;
 import io.quorlite.internal.kvstore.index.IndexSize;
 import io.quorlite.mvcc.KeyValue;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.util.Objects;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -94,7 +94,7 @@ public final class Copier {
         }
         if (present != null && !target.wrote(present)) {
             throw new AgentException(
-                    ExitCode.CONFLICT,
+                    ErrorKind.CONFLICT,
                     "WRITTEN_TO",
                     "Another client wrote key " + pair.key() + " to " + target.name()
                             + " after the copy began. The copy stopped without overwriting the key.",

@@ -3,7 +3,7 @@ package io.quorlite.agent.data.migration;
 import io.quorlite.agent.data.keys.KeyReader;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.util.Set;
 
 /** The store or file from which an import or export reads keys. A source is never modified. Not thread-safe. */
@@ -28,7 +28,7 @@ public interface CopySource extends AutoCloseable {
         return entries().filter(kv -> {
             if (kv.key().startsWith(CopyTarget.MARKER_PREFIX)) {
                 throw new AgentException(
-                        ExitCode.CONFLICT,
+                        ErrorKind.CONFLICT,
                         "SOURCE_UNFINISHED",
                         "The source is incomplete: it is itself the target of an unfinished import or export.",
                         "Finish that copy first by running the interrupted command again.");

@@ -9,7 +9,7 @@ import io.quorlite.node.internal.admin.routes.RevisionRoute;
 import io.quorlite.node.internal.admin.routes.RevisionRoute.Raised;
 import io.quorlite.node.internal.host.config.Sizes;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.progress.ProgressListener;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -34,7 +34,7 @@ public final class CopySteps {
     private final Consumer<String> onInterrupt;
     private final CopySource source;
     private final CopyTarget target;
-    private final String nonEmptyTargetHint;
+    private final CharSequence nonEmptyTargetHint;
     private final Copier copier;
     private final Path receiptFile;
     private long lastUpdateNanos = System.nanoTime();
@@ -53,7 +53,7 @@ public final class CopySteps {
             CopyTarget target,
             Path dataDirectory,
             String route,
-            String nonEmptyTargetHint,
+            CharSequence nonEmptyTargetHint,
             ProgressListener lines,
             Consumer<String> onInterrupt) {
         this.lines = lines;
@@ -118,7 +118,7 @@ public final class CopySteps {
         IndexMemory index = node.nodeStatus(CALL).resources().indexMemory();
         if (index != null && contents.indexBytes() >= index.limitBytes()) {
             throw new AgentException(
-                    ExitCode.NO_SPACE,
+                    ErrorKind.NO_SPACE,
                     "NO_SPACE",
                     "Refused: the source's keys do not fit in this node's heap of " + (index.heapBytes() >> 20)
                             + " MiB. Nothing was changed.",
@@ -157,7 +157,7 @@ public final class CopySteps {
         lines.done("source", source.name() + ", revision " + contents.revision());
         if (!contents.tooLarge().isEmpty()) {
             throw new AgentException(
-                    ExitCode.REFUSED_UNSAFE,
+                    ErrorKind.REFUSED_UNSAFE,
                     "TOO_LARGE",
                     "Refused: " + target.name() + " limits a key with its value to 1.5 MiB. Found "
                             + count(contents.tooLarge().count(), "larger key") + ": " + contents.tooLarge()
@@ -166,7 +166,7 @@ public final class CopySteps {
         }
         if (contents.keys() == 0) {
             throw new AgentException(
-                    ExitCode.USAGE, "NOTHING_THERE", "No matching keys found in " + source.name() + ".", "");
+                    ErrorKind.USAGE, "NOTHING_THERE", "No matching keys found in " + source.name() + ".", "");
         }
         lines.done(
                 "to copy",
@@ -181,9 +181,8 @@ public final class CopySteps {
         try (interrupted) {
             return copyAndVerify(contents);
         } catch (AgentException e) {
-            throw e.hint().isEmpty() && e.exitCode() != ExitCode.CONFLICT
-                    ? new AgentException(
-                            e.exitCode(), e.code(), "The copy is incomplete: " + e.getMessage(), RETRY_HINT)
+            throw e.hint().isEmpty() && e.kind() != ErrorKind.CONFLICT
+                    ? new AgentException(e.kind(), e.code(), "The copy is incomplete: " + e.getMessage(), RETRY_HINT)
                     : e;
         }
     }
@@ -197,7 +196,7 @@ public final class CopySteps {
         KeyComparison comparison = copier.compare(keys -> showProgress("compare", "comparing", keys, contents));
         if (!comparison.wrong().isEmpty()) {
             throw new AgentException(
-                    ExitCode.CORRUPTION,
+                    ErrorKind.CORRUPTION,
                     "DIFFERENT",
                     "Found " + count(comparison.wrong().count(), "mismatched key") + " between " + target.name()
                             + " and " + source.name() + ": " + comparison.wrong()
@@ -206,7 +205,7 @@ public final class CopySteps {
         }
         if (!comparison.changed().isEmpty()) {
             throw new AgentException(
-                    ExitCode.CORRUPTION,
+                    ErrorKind.CORRUPTION,
                     "SOURCE_CHANGED",
                     count(comparison.changed().count(), "key") + " changed in " + source.name()
                             + " after being copied: " + comparison.changed() + ".",
@@ -244,11 +243,11 @@ public final class CopySteps {
         try {
             targetRevision = copier.finish();
         } catch (AgentException e) {
-            if (e.exitCode() == ExitCode.CONFLICT) {
+            if (e.kind() == ErrorKind.CONFLICT) {
                 throw e;
             }
             throw new AgentException(
-                    e.exitCode(),
+                    e.kind(),
                     e.code(),
                     "All keys were copied and verified, but the marker key of the unfinished copy may not"
                             + " have been deleted from the target: " + e.getMessage(),

@@ -17,7 +17,7 @@ import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
 import io.quorlite.mvcc.KeyValue;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.HexFormat;
@@ -87,7 +87,7 @@ public final class CopyTarget implements AutoCloseable {
         if (etcd.isKine()) {
             etcd.close();
             throw new AgentException(
-                    ExitCode.USAGE,
+                    ErrorKind.USAGE,
                     "Cannot copy to " + etcd.name()
                             + ": kine implements only part of the etcd API, so the target must be etcd");
         }
@@ -127,7 +127,7 @@ public final class CopyTarget implements AutoCloseable {
      * @param hint the hint for the error message
      * @throws AgentException if the range contains keys
      */
-    public void requireEmpty(String hint) {
+    public void requireEmpty(CharSequence hint) {
         RangeResponse sample = etcd.withRetries(
                 () -> etcd.keys().range(EtcdConnection.range(range).setLimit(1).build()));
         if (sample.getKvsCount() > 0) {
@@ -155,9 +155,9 @@ public final class CopyTarget implements AutoCloseable {
         return followsFinishedCopy;
     }
 
-    private AgentException notEmpty(RangeResponse sample, String hint) {
+    private AgentException notEmpty(RangeResponse sample, CharSequence hint) {
         return new AgentException(
-                ExitCode.CONFLICT,
+                ErrorKind.CONFLICT,
                 "NOT_EMPTY",
                 "Refused: the target must be empty, but " + etcd.name() + " already has keys (" + sample.getCount()
                         + " in total, such as "
@@ -191,7 +191,7 @@ public final class CopyTarget implements AutoCloseable {
         }
         if (marker == null) {
             throw new AgentException(
-                    ExitCode.CONFLICT,
+                    ErrorKind.CONFLICT,
                     "NOT_EMPTY",
                     "Cannot start the copy: another client has begun writing to " + etcd.name() + ".",
                     "");
@@ -253,7 +253,7 @@ public final class CopyTarget implements AutoCloseable {
             } catch (StatusRuntimeException e) {
                 if (e.getStatus().getCode() == Status.Code.OUT_OF_RANGE) {
                     throw new AgentException(
-                            ExitCode.CONFLICT,
+                            ErrorKind.CONFLICT,
                             "WRITTEN_TO",
                             "Another client has written to " + etcd.name()
                                     + " during the copy, and the target's history was compacted, so the copy"
@@ -374,7 +374,7 @@ public final class CopyTarget implements AutoCloseable {
                 return marker == null ? response.getHeader().getRevision() : marker.modRevision();
             }
             throw new AgentException(
-                    ExitCode.CONFLICT,
+                    ErrorKind.CONFLICT,
                     "TWO_COPIES",
                     "Another copy to " + etcd.name() + " is in progress, so this copy has stopped.",
                     "Run the command again after the other copy has finished.");

@@ -5,7 +5,7 @@ import io.quorlite.agent.data.keys.SortedKeys;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyValue;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -24,7 +24,7 @@ final class CreationOrder implements AutoCloseable {
      * target, or 0 if the target lacks the key.
      */
     private final SortedKeys queue = SortedKeys.open(e -> new AgentException(
-            ExitCode.NO_SPACE,
+            ErrorKind.NO_SPACE,
             "NO_ROOM",
             "Cannot sort the keys that have a lease: " + e.getMessage() + ".",
             "Free some space in /var/tmp, or set SQLITE_TMPDIR to another directory. Then run the command again."));

@@ -15,6 +15,7 @@ import io.grpc.netty.shaded.io.netty.channel.epoll.EpollEventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.unix.DomainSocketAddress;
 import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
+import io.quorlite.common.internal.Advice;
 import io.quorlite.etcd.proto.rpc.AuthGrpc;
 import io.quorlite.etcd.proto.rpc.AuthenticateRequest;
 import io.quorlite.etcd.proto.rpc.KVGrpc;
@@ -31,7 +32,7 @@ import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
 import io.quorlite.mvcc.KeyValue;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.replication.PeerAddress;
 import java.io.File;
 import java.util.concurrent.TimeUnit;
@@ -86,9 +87,9 @@ public final class EtcdConnection implements AutoCloseable {
             close();
             AgentException error = new FailedCall(address, e).toException();
             throw new AgentException(
-                    error.exitCode(),
+                    error.kind(),
                     error.code(),
-                    String.valueOf(error.getMessage()),
+                    Advice.of(error),
                     "Check the address, its scheme (http:// or https://), the CA certificate, and whether the"
                             + " server requires a client certificate or a login.");
         }
@@ -160,7 +161,7 @@ public final class EtcdConnection implements AutoCloseable {
         boolean secure = address.startsWith(SECURE);
         if (!secure && !address.startsWith(PLAIN)) {
             throw new AgentException(
-                    ExitCode.USAGE,
+                    ErrorKind.USAGE,
                     "'" + address
                             + "' is not a valid etcd endpoint: use https://host:2379, http://host:2379 or unix:///path");
         }
@@ -169,7 +170,7 @@ public final class EtcdConnection implements AutoCloseable {
             peer = PeerAddress.parse(
                     address.substring((secure ? SECURE : PLAIN).length()).replaceAll("/$", ""));
         } catch (IllegalArgumentException e) {
-            throw new AgentException(ExitCode.USAGE, address + ": " + e.getMessage());
+            throw new AgentException(ErrorKind.USAGE, address + ": " + e.getMessage());
         }
         NettyChannelBuilder builder = NettyChannelBuilder.forAddress(peer.host(), peer.port());
         if (secure) {
@@ -184,7 +185,7 @@ public final class EtcdConnection implements AutoCloseable {
     private static EtcdConnection unix(String address, ClientCredentials files) {
         File socket = new File(address.replaceFirst("^\\w+:(//)?", ""));
         if (!socket.exists()) {
-            throw new AgentException(ExitCode.UNREACHABLE, "NO_SOCKET", "There is no socket " + socket + ".", "");
+            throw new AgentException(ErrorKind.UNREACHABLE, "NO_SOCKET", "There is no socket " + socket + ".", "");
         }
         NettyChannelBuilder builder = NettyChannelBuilder.forAddress(new DomainSocketAddress(socket))
                 .channelType(EpollDomainSocketChannel.class)
@@ -313,7 +314,7 @@ public final class EtcdConnection implements AutoCloseable {
             TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new AgentException(ExitCode.INTERRUPTED, "interrupted");
+            throw new AgentException(ErrorKind.INTERRUPTED, "interrupted");
         }
     }
 

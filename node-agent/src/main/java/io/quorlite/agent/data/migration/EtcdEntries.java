@@ -9,7 +9,7 @@ import io.quorlite.etcd.proto.rpc.RangeResponse;
 import io.quorlite.mvcc.KeyRange;
 import io.quorlite.mvcc.KeyValue;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
@@ -73,7 +73,7 @@ final class EtcdEntries implements KeyReader {
         limit = (int) Math.max(2, Math.min(PAGE_KEYS_MAX, PAGE_BYTES * response.getKvsCount() / bytes));
         if (page.isEmpty() && more) {
             throw new AgentException(
-                    ExitCode.INTERNAL_ERROR, etcd.name() + " reported more keys but returned an empty page");
+                    ErrorKind.INTERNAL_ERROR, etcd.name() + " reported more keys but returned an empty page");
         }
         return response.getHeader().getRevision();
     }

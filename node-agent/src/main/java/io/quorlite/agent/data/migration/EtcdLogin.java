@@ -2,7 +2,7 @@ package io.quorlite.agent.data.migration;
 
 import io.quorlite.node.internal.host.config.TextFile;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +26,7 @@ public record EtcdLogin(String user, String password) {
         }
         if (user == null || !user.contains(":")) {
             throw new AgentException(
-                    ExitCode.USAGE,
+                    ErrorKind.USAGE,
                     "Give " + option + "user NAME with " + option + "password-file FILE, or " + option
                             + "user NAME:PASSWORD");
         }

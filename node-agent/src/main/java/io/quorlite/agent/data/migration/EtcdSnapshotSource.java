@@ -3,11 +3,13 @@ package io.quorlite.agent.data.migration;
 import io.quorlite.agent.data.keys.KeyReader;
 import io.quorlite.agent.data.keys.SortedKeys;
 import io.quorlite.backup.DamagedBackupException;
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.internal.etcdformat.EtcdReader;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyValue;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -36,9 +38,9 @@ final class EtcdSnapshotSource implements CopySource {
             });
         } catch (DamagedBackupException e) {
             throw new AgentException(
-                    ExitCode.CORRUPTION, "DAMAGED_SNAPSHOT", file + " cannot be used: " + e.getMessage() + ".", "");
+                    ErrorKind.CORRUPTION, "DAMAGED_SNAPSHOT", file + " cannot be used: " + e.getMessage() + ".", "");
         } catch (IOException e) {
-            throw new AgentException(ExitCode.INTERNAL_ERROR, file + " cannot be read: " + e.getMessage());
+            throw new AgentException(ErrorKind.INTERNAL_ERROR, file + " cannot be read: " + e.getMessage());
         }
     }
 
@@ -51,11 +53,13 @@ final class EtcdSnapshotSource implements CopySource {
 
     private AgentException sortFailure(SQLException e) {
         return new AgentException(
-                ExitCode.NO_SPACE,
+                ErrorKind.NO_SPACE,
                 "NO_ROOM",
                 "Cannot sort the keys of " + file + ": " + e.getMessage() + ". Nothing was copied.",
-                "Sorting needs free disk space in /var/tmp equal to the file's size. To use another"
-                        + " directory: SQLITE_TMPDIR=/path node-agent import …");
+                Advice.of(
+                        "Sorting needs free disk space in /var/tmp equal to the file's size. To use another"
+                                + " directory: SQLITE_TMPDIR=/path ",
+                        Step.of("import", "…")));
     }
 
     @Override

@@ -3,7 +3,7 @@ package io.quorlite.agent.data.migration;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -27,7 +27,7 @@ record FailedCall(String address, StatusRuntimeException error) {
         String text = errorText();
         if (text.equals("etcdserver: user name is empty") || text.startsWith("etcdserver: authentication failed")) {
             return new AgentException(
-                    ExitCode.TOKEN,
+                    ErrorKind.TOKEN,
                     "NOT_ALLOWED",
                     address + " requires a valid user and password: " + text,
                     "Use --source-user for import or --target-user for export.");
@@ -36,27 +36,27 @@ record FailedCall(String address, StatusRuntimeException error) {
             case UNAVAILABLE ->
                 isTlsError()
                         ? new AgentException(
-                                ExitCode.IDENTITY, "TLS", "TLS connection to " + address + " failed: " + text, "")
+                                ErrorKind.IDENTITY, "TLS", "TLS connection to " + address + " failed: " + text, "")
                         : new AgentException(
-                                ExitCode.UNREACHABLE, "UNREACHABLE", address + " is not reachable: " + text, "");
+                                ErrorKind.UNREACHABLE, "UNREACHABLE", address + " is not reachable: " + text, "");
             case DEADLINE_EXCEEDED ->
-                new AgentException(ExitCode.TIMEOUT, "TIMEOUT", "The request to " + address + " timed out", "");
+                new AgentException(ErrorKind.TIMEOUT, "TIMEOUT", "The request to " + address + " timed out", "");
             case UNAUTHENTICATED, PERMISSION_DENIED ->
-                new AgentException(ExitCode.TOKEN, "NOT_ALLOWED", address + " denied access: " + text, "");
+                new AgentException(ErrorKind.TOKEN, "NOT_ALLOWED", address + " denied access: " + text, "");
             case RESOURCE_EXHAUSTED ->
                 new AgentException(
-                        ExitCode.NO_SPACE,
+                        ErrorKind.NO_SPACE,
                         "NO_SPACE",
                         address + " rejected the request because a resource limit was reached: " + text,
                         "");
             case OUT_OF_RANGE ->
                 new AgentException(
-                        ExitCode.CORRUPTION,
+                        ErrorKind.CORRUPTION,
                         "COMPACTED",
                         address + " compacted the revision that was being read: " + text,
                         "Kubernetes API servers compact every five minutes. Stop them, then run the command again"
                                 + " to resume the copy.");
-            default -> new AgentException(ExitCode.INTERNAL_ERROR, address + ": " + text);
+            default -> new AgentException(ErrorKind.INTERNAL_ERROR, address + ": " + text);
         };
     }
 

@@ -6,7 +6,7 @@ import io.quorlite.internal.storage.sqlite.DatabaseFiles;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyValue;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -70,7 +70,7 @@ final class KineFile implements CopySource {
 
     private static AgentException unreadable(Path file, Exception e) {
         return new AgentException(
-                ExitCode.CORRUPTION,
+                ErrorKind.CORRUPTION,
                 "UNREADABLE",
                 file + " cannot be read: " + e.getMessage() + ".",
                 "If the file is a copy, copy its -wal file too. Run the command as the file's owner or as root.");
@@ -170,7 +170,7 @@ final class KineFile implements CopySource {
         private void requireUnused() {
             if (!inUse && isInUse(file)) {
                 throw new AgentException(
-                        ExitCode.CONFLICT,
+                        ErrorKind.CONFLICT,
                         "SOURCE_OPENED",
                         "Another process opened " + file + " while it was being read.",
                         "Run the command again.");

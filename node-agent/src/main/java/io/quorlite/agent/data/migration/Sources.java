@@ -1,10 +1,11 @@
 package io.quorlite.agent.data.migration;
 
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.internal.backup.EtcdSnapshot;
-import io.quorlite.internal.support.Suggestion;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -39,7 +40,7 @@ public final class Sources {
         Path file = Path.of(from);
         if (!Files.isRegularFile(file)) {
             throw new AgentException(
-                    ExitCode.USAGE,
+                    ErrorKind.USAGE,
                     "NO_SOURCE",
                     Files.isDirectory(file)
                             ? from
@@ -58,10 +59,10 @@ public final class Sources {
             return new EtcdSnapshotSource(file, prefix);
         }
         throw new AgentException(
-                ExitCode.USAGE,
+                ErrorKind.USAGE,
                 "UNKNOWN_FILE",
                 from + " is neither an etcd snapshot file nor kine's SQLite file.",
-                "If it is a Quorlite backup, restore it instead: node-agent restore " + Suggestion.quoted(from));
+                Advice.of("If it is a Quorlite backup, restore it instead: ", Step.of("restore", Step.quoted(from))));
     }
 
     /** Connects to the first endpoint that responds. If none does, throws the most specific error. */
@@ -69,13 +70,13 @@ public final class Sources {
         try {
             return EtcdConnection.open(endpoints.get(0).strip(), files);
         } catch (AgentException first) {
-            if (endpoints.size() == 1 || first.exitCode() == ExitCode.USAGE) {
+            if (endpoints.size() == 1 || first.kind() == ErrorKind.USAGE) {
                 throw first;
             }
             try {
                 return firstReachable(endpoints.subList(1, endpoints.size()), files);
             } catch (AgentException later) {
-                throw later.exitCode() == ExitCode.UNREACHABLE || later.exitCode() == ExitCode.TIMEOUT ? first : later;
+                throw later.kind() == ErrorKind.UNREACHABLE || later.kind() == ErrorKind.TIMEOUT ? first : later;
             }
         }
     }

@@ -9,7 +9,7 @@ import io.quorlite.internal.kvstore.file.StoreFile;
 import io.quorlite.internal.storage.bundle.Bundle;
 import io.quorlite.internal.system.DatabaseBackup;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,7 +56,7 @@ public final class DatabasePlan implements AutoCloseable {
     public static String requireName(String name) {
         if (!NAME.matcher(name).matches()) {
             throw new AgentException(
-                    ExitCode.USAGE,
+                    ErrorKind.USAGE,
                     "'" + name + "' is not a database name: use at most 100 letters, digits, dots, dashes and"
                             + " underscores, and start with a letter or digit");
         }
@@ -78,7 +78,7 @@ public final class DatabasePlan implements AutoCloseable {
                 .filter(each -> each.getValue().equals(name))
                 .findFirst()
                 .orElseThrow(() -> new AgentException(
-                        ExitCode.USAGE,
+                        ErrorKind.USAGE,
                         "NOT_IN_BACKUP",
                         "The backup has no SQL database " + name + ". Nothing was changed.",
                         names.isEmpty()
@@ -90,7 +90,7 @@ public final class DatabasePlan implements AutoCloseable {
         long bytes = bundle.parts().get(bundle.names().indexOf(part)).length();
         if (!scratch.has(bytes)) {
             throw new AgentException(
-                    ExitCode.NO_SPACE,
+                    ErrorKind.NO_SPACE,
                     "NO_SPACE",
                     "Not enough free disk space in " + scratch.directory() + " for a temporary copy of the database "
                             + name + " (" + bytes + " bytes).",

@@ -8,7 +8,7 @@ import io.quorlite.agent.data.keys.SortedKeys;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyValue;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.kubernetes.ApiServerPrefixes;
 import io.quorlite.node.internal.support.kubernetes.KubernetesLayout;
 import java.io.IOException;
@@ -62,7 +62,7 @@ final class KeyDiff implements AutoCloseable {
     /** Opens an empty set of keys in the scratch space. Fill the set with {@link #add}. */
     SortedKeys newKeys() {
         return SortedKeys.open(e -> new AgentException(
-                ExitCode.INTERNAL_ERROR, "cannot store keys in " + scratch.directory() + ": " + e.getMessage()));
+                ErrorKind.INTERNAL_ERROR, "cannot store keys in " + scratch.directory() + ": " + e.getMessage()));
     }
 
     SortedKeys wanted() {

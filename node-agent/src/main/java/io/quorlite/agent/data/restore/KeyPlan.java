@@ -7,7 +7,7 @@ import io.quorlite.internal.lease.Lease;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyValue;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.http.KeyText;
 import io.quorlite.node.internal.support.kubernetes.ApiServerPrefixes;
 import io.quorlite.node.internal.support.kubernetes.KubernetesKey;
@@ -107,7 +107,7 @@ public final class KeyPlan implements AutoCloseable {
         List<String> found = prefixes.found();
         if (found.size() > 1) {
             throw new AgentException(
-                    ExitCode.USAGE,
+                    ErrorKind.USAGE,
                     "SEVERAL_API_SERVERS",
                     "The backup contains the objects of " + found.size() + " Kubernetes clusters, under "
                             + ChangeTally.shortened(String.join(", ", found)) + ". Nothing was changed.",
@@ -166,7 +166,7 @@ public final class KeyPlan implements AutoCloseable {
 
     private static AgentException noMatch(String missing, String hint) {
         return new AgentException(
-                ExitCode.USAGE,
+                ErrorKind.USAGE,
                 "NOT_IN_BACKUP",
                 "The backup has " + missing + ". Nothing was changed.",
                 "Check the spelling, or use an earlier backup." + hint);

@@ -6,7 +6,7 @@ import io.quorlite.internal.memory.HeapLimits;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.host.config.TextFile;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,7 +49,7 @@ public final class NodeHeap {
                         : assigned(file));
         if (indexBytes > new HeapLimits(heapBytes).loadableIndexBytes()) {
             throw new AgentException(
-                    ExitCode.NO_SPACE,
+                    ErrorKind.NO_SPACE,
                     "NO_SPACE",
                     "Refused: the backup's keys do not fit in the node's heap of " + (heapBytes >> 20)
                             + " MiB. Nothing was changed.",

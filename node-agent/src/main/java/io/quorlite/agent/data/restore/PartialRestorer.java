@@ -14,8 +14,8 @@ import io.quorlite.node.internal.admin.routes.DatabaseRoutes;
 import io.quorlite.node.internal.data.backup.VerifiedFile;
 import io.quorlite.node.internal.host.config.TemporaryDirectory;
 import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.error.ErrorTranslator;
-import io.quorlite.node.internal.support.error.ExitCode;
 import io.quorlite.node.internal.support.progress.ProgressListener;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -137,7 +137,7 @@ public final class PartialRestorer implements AutoCloseable {
 
     private static AgentException terminating(Set<String> namespaces, String problem, String advice) {
         return new AgentException(
-                ExitCode.REFUSED_UNSAFE,
+                ErrorKind.REFUSED_UNSAFE,
                 "NAMESPACE_TERMINATING",
                 "Refused: the namespace " + namespaces.iterator().next() + " " + problem + ".",
                 advice + " To override: --while-terminating");
@@ -164,7 +164,7 @@ public final class PartialRestorer implements AutoCloseable {
         } catch (IOException | SQLException | AgentException e) {
             AgentException cause = ErrorTranslator.toAgentException(e);
             throw new AgentException(
-                    cause.exitCode(),
+                    cause.kind(),
                     "UNDO_NOT_SAVED",
                     "Nothing was changed, because the data that the restore replaces cannot be saved: "
                             + cause.getMessage(),

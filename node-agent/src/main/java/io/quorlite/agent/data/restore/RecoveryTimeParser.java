@@ -3,7 +3,7 @@ package io.quorlite.agent.data.restore;
 import io.quorlite.node.internal.data.backup.continuous.RecoveryTime;
 import io.quorlite.node.internal.host.config.DurationText;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.time.DateTimeException;
 import java.time.DayOfWeek;
 import java.time.Instant;
@@ -190,6 +190,6 @@ public final class RecoveryTimeParser {
     }
 
     private static AgentException invalid(String problem) {
-        return new AgentException(ExitCode.USAGE, OPTION + ": " + problem);
+        return new AgentException(ErrorKind.USAGE, OPTION + ": " + problem);
     }
 }

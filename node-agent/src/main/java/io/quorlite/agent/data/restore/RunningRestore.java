@@ -21,8 +21,8 @@ import io.quorlite.node.internal.data.restore.RecoverySequence;
 import io.quorlite.node.internal.data.restore.RestoreChanges;
 import io.quorlite.node.internal.host.config.Sizes;
 import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.error.ErrorTranslator;
-import io.quorlite.node.internal.support.error.ExitCode;
 import io.quorlite.node.internal.support.http.AdminResponse;
 import io.quorlite.node.internal.support.http.Json;
 import io.quorlite.node.internal.support.progress.ProgressListener;
@@ -159,7 +159,7 @@ public final class RunningRestore implements RecoverySequence.Way {
         StoreContents backup = StoreContents.of(file);
         if (own.authEnabled() && backup.authRecorded() && !backup.authEnabled() && !options.revertUsers()) {
             throw new AgentException(
-                    ExitCode.REFUSED_UNSAFE,
+                    ErrorKind.REFUSED_UNSAFE,
                     "RESTORE_REFUSED",
                     "Refused: the backup would turn authentication off, and the node's release cannot keep it on.",
                     "Upgrade the node. To turn authentication off, add --revert-users.");
@@ -227,14 +227,14 @@ public final class RunningRestore implements RecoverySequence.Way {
     private void require(RestorePlan plan) {
         if (!plan.obstacles().isEmpty()) {
             throw new AgentException(
-                    ExitCode.NO_SPACE, "NO_SPACE", "Refused: " + String.join("; ", plan.obstacles()) + ".", "");
+                    ErrorKind.NO_SPACE, "NO_SPACE", "Refused: " + String.join("; ", plan.obstacles()) + ".", "");
         }
         if (!plan.sameCluster() && !options.otherCluster()) {
             throw otherCluster();
         }
         if (!plan.silent().isEmpty() && !options.unreachableMembers()) {
             throw new AgentException(
-                    ExitCode.REFUSED_UNSAFE,
+                    ErrorKind.REFUSED_UNSAFE,
                     "NODE_SILENT",
                     "Refused: no response from " + String.join(", ", plan.silent())
                             + ". The node is down, or its version does not support restoring a running cluster.",
@@ -245,7 +245,7 @@ public final class RunningRestore implements RecoverySequence.Way {
 
     public static AgentException otherCluster() {
         return new AgentException(
-                ExitCode.REFUSED_UNSAFE,
+                ErrorKind.REFUSED_UNSAFE,
                 "OTHER_CLUSTER",
                 "Refused: the backup belongs to a different cluster, or to this cluster before it was recreated.",
                 "To restore it anyway, add --other-cluster.");

@@ -6,7 +6,7 @@ import io.quorlite.internal.storage.sqlite.DatabaseCopies;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyValue;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.http.KeyText;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -73,7 +73,7 @@ public final class UndoFile implements AutoCloseable {
             }
         } catch (SQLException e) {
             throw new AgentException(
-                    ExitCode.CORRUPTION,
+                    ErrorKind.CORRUPTION,
                     "NOT_AN_UNDO_FILE",
                     "Cannot undo a restore with " + file + ": "
                             + SqlErrors.of(e).getMessage() + ".",
@@ -106,7 +106,7 @@ public final class UndoFile implements AutoCloseable {
                 return row.next();
             }
         } catch (SQLException e) {
-            throw new AgentException(ExitCode.INTERNAL_ERROR, "cannot read " + file + ": " + e.getMessage());
+            throw new AgentException(ErrorKind.INTERNAL_ERROR, "cannot read " + file + ": " + e.getMessage());
         }
     }
 

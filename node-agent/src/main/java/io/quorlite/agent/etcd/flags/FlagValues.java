@@ -1,7 +1,7 @@
 package io.quorlite.agent.etcd.flags;
 
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.file.Path;
@@ -153,6 +153,6 @@ public final class FlagValues {
 
     public AgentException invalid(EtcdFlag flag, String advice) {
         return new AgentException(
-                ExitCode.USAGE, "invalid value \"" + text(flag) + "\" for flag " + flag + ": " + advice);
+                ErrorKind.USAGE, "invalid value \"" + text(flag) + "\" for flag " + flag + ": " + advice);
     }
 }

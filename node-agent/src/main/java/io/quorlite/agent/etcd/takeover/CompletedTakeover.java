@@ -1,10 +1,11 @@
 package io.quorlite.agent.etcd.takeover;
 
 import io.quorlite.backup.DamagedBackupException;
+import io.quorlite.common.internal.Step;
 import io.quorlite.internal.storage.files.DataFile;
 import io.quorlite.node.internal.host.config.InPlaceMove;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -54,7 +55,7 @@ final class CompletedTakeover {
         files.database()
                 .ifPresent(database -> log.info(
                         "moved etcd's database to {}, so etcd no longer starts in this directory; to go back, run"
-                                + " 'node-agent recover to-etcd'",
+                                + " '" + Step.of("recover to-etcd") + "'",
                         database));
     }
 
@@ -66,7 +67,7 @@ final class CompletedTakeover {
         Path member = DataFile.ETCD_MEMBER.in(etcd.root());
         if (new EtcdDirectory(member, etcd.wal()).hasDatabase()) {
             throw new AgentException(
-                    ExitCode.CONFLICT,
+                    ErrorKind.CONFLICT,
                     "ETCD_TAKEOVER",
                     "There is a database of etcd in " + member.resolve("member") + ", one level too deep.",
                     "To restore that data, put the directory in the place of " + member
@@ -104,7 +105,7 @@ final class CompletedTakeover {
 
     private static AgentException conflict(EtcdDirectory etcd, String reason) {
         return new AgentException(
-                ExitCode.CONFLICT,
+                ErrorKind.CONFLICT,
                 "ETCD_TAKEOVER",
                 etcd.root() + " has data of both etcd and Quorlite, and " + reason + ".",
                 "To continue with Quorlite's data, move 'member' out of the data directory. "

@@ -5,7 +5,7 @@ import io.quorlite.internal.etcdformat.EtcdContents;
 import io.quorlite.internal.etcdformat.EtcdWal;
 import io.quorlite.internal.etcdformat.bolt.BoltFile;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.FileChannel;
@@ -77,7 +77,8 @@ record EtcdDirectory(Path root, Path wal) {
     }
 
     private AgentException inUse(String reason) {
-        return refusal(ExitCode.CONFLICT, reason, "Stop etcd with SIGTERM, wait until it has exited, and start again.");
+        return refusal(
+                ErrorKind.CONFLICT, reason, "Stop etcd with SIGTERM, wait until it has exited, and start again.");
     }
 
     /** Returns the names, sizes and modification times of the files. If the stamp is unchanged, so is the data. */
@@ -114,7 +115,7 @@ record EtcdDirectory(Path root, Path wal) {
     }
 
     /** Returns the error for a takeover of this directory that cannot continue. */
-    AgentException refusal(ExitCode exitCode, String reason, String remedy) {
+    AgentException refusal(ErrorKind exitCode, String reason, String remedy) {
         return new AgentException(
                 exitCode, "ETCD_TAKEOVER", "Cannot take over etcd's data in " + root + ": " + reason + ".", remedy);
     }

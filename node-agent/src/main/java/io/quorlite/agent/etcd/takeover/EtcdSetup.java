@@ -1,5 +1,6 @@
 package io.quorlite.agent.etcd.takeover;
 
+import io.quorlite.common.internal.Step;
 import io.quorlite.internal.storage.files.DataFile;
 import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.node.internal.support.error.ErrorTranslator;
@@ -38,7 +39,9 @@ public record EtcdSetup(String walDirectory, boolean peersUseTls) {
             }
         } catch (IOException e) { // only warn: a member must be able to start on a full disk
             log.warn(
-                    "cannot write {}, which 'node-agent recover to-etcd' needs: {}", file, ErrorTranslator.describe(e));
+                    "cannot write {}, which '" + Step.of("recover to-etcd") + "' needs: {}",
+                    file,
+                    ErrorTranslator.describe(e));
         }
     }
 

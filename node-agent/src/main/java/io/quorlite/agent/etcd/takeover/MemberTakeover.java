@@ -5,7 +5,7 @@ import io.quorlite.internal.etcdformat.EtcdContents;
 import io.quorlite.internal.storage.directory.PreparedDirectory;
 import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.internal.takeover.EtcdConversion;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -57,7 +57,7 @@ final class MemberTakeover {
             TakeoverState stored = TakeoverFile.read(etcd.root());
             if (directory.hasData() && (stored == null || stored.started())) {
                 throw etcd.refusal(
-                        ExitCode.CONFLICT,
+                        ErrorKind.CONFLICT,
                         "the directory also has data of Quorlite, whose file 'identity' is missing",
                         "Put that file back. " + TakeoverRound.START_OVER);
             }
@@ -74,7 +74,7 @@ final class MemberTakeover {
     private static TakeoverState read(EtcdDirectory etcd) throws IOException {
         if (!etcd.hasWal()) {
             throw etcd.refusal(
-                    ExitCode.REFUSED_UNSAFE,
+                    ErrorKind.REFUSED_UNSAFE,
                     "there is no WAL in " + etcd.wal() + ", so the database may lack acknowledged writes",
                     "If etcd ran with --wal-dir, pass the same flag. To use the database alone, create a new data"
                             + " directory from it with 'etcdutl snapshot restore --skip-hash-check'.");
@@ -88,7 +88,7 @@ final class MemberTakeover {
         } catch (DamagedBackupException e) {
             etcd.requireUnchanged(stamp);
             throw etcd.refusal(
-                    ExitCode.CORRUPTION,
+                    ErrorKind.CORRUPTION,
                     String.valueOf(e.getMessage()),
                     "Start etcd on all members again. If this member fails, replace it, or restore a snapshot. Then stop"
                             + " etcd with SIGTERM and start Quorlite again.");
@@ -127,7 +127,7 @@ final class MemberTakeover {
                     start(start.plan());
                 } else if (step instanceof TakeoverStep.Refuse refuse) {
                     pause(alone ? Duration.ZERO : timing.linger());
-                    throw etcd.refusal(ExitCode.REFUSED_UNSAFE, refuse.reason(), refuse.remedy());
+                    throw etcd.refusal(ErrorKind.REFUSED_UNSAFE, refuse.reason(), refuse.remedy());
                 }
             }
         }
@@ -136,7 +136,7 @@ final class MemberTakeover {
     private void requireInTime(long waitedNanos, Duration limit, PeerSurvey survey, List<EtcdMember> awaited) {
         if (waitedNanos > limit.toNanos()) {
             throw etcd.refusal(
-                    ExitCode.UNREACHABLE,
+                    ErrorKind.UNREACHABLE,
                     "waited " + limit.toSeconds() + " s for " + survey.describe(awaited),
                     "Start Quorlite on every voting member, each with its etcd data directory. If that member is lost,"
                             + " has never run or has another address, start etcd again on all members, and follow the"
@@ -180,7 +180,7 @@ final class MemberTakeover {
             String failure = "copying the etcd database of " + source.label() + " from " + url + " failed: " + e;
             if (++failedDownloads == DOWNLOADS_MAX) {
                 throw etcd.refusal(
-                        ExitCode.UNREACHABLE, failure, "Check the network and the free disk space, and start again.");
+                        ErrorKind.UNREACHABLE, failure, "Check the network and the free disk space, and start again.");
             }
             log.warn("{}; retrying", failure);
             return false;

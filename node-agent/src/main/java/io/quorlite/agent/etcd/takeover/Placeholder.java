@@ -1,10 +1,10 @@
 package io.quorlite.agent.etcd.takeover;
 
+import io.quorlite.common.internal.Step;
 import io.quorlite.internal.storage.directory.PreparedDirectory;
 import io.quorlite.internal.storage.files.DataFile;
 import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.internal.support.DaemonThreads;
-import io.quorlite.internal.support.Suggestion;
 import io.quorlite.node.internal.support.error.ErrorTranslator;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -65,9 +65,9 @@ public final class Placeholder implements AutoCloseable {
     public static void warnOfDeletion(Path root) {
         log.warn(
                 "{} was deleted or moved, but Quorlite's data is not in there and is kept. To wipe this member, stop it"
-                        + " and run: node-agent reset{}",
+                        + " and run: {}",
                 DataFile.ETCD_MEMBER.in(root),
-                Suggestion.dataDir(root));
+                Step.of("reset").in(root));
     }
 
     /** Atomically creates the file, unless a file exists there. */

@@ -1,5 +1,7 @@
 package io.quorlite.agent.etcd.takeover;
 
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.internal.backup.changes.LoggedData;
 import io.quorlite.internal.etcdformat.EtcdContents;
 import io.quorlite.internal.storage.directory.StoppedDirectory;
@@ -8,7 +10,7 @@ import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.internal.support.FileTrees;
 import io.quorlite.node.internal.host.config.InPlaceMove;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.replication.Member;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -36,7 +38,7 @@ public final class ReturnToEtcd implements AutoCloseable {
     }
 
     /** A change that has been checked and prepared. Nothing has changed until {@link #apply} is called. */
-    public record Plan(long revision, String clusterToken, Step step) {
+    public record Plan(long revision, String clusterToken, Action step) {
         /** Puts etcd's files in place, and returns the directory to which Quorlite's data was moved. */
         public Path apply() throws IOException {
             return step.run();
@@ -45,7 +47,7 @@ public final class ReturnToEtcd implements AutoCloseable {
 
     /** The change of a {@link Plan}. */
     @FunctionalInterface
-    public interface Step {
+    public interface Action {
         Path run() throws IOException;
     }
 
@@ -89,8 +91,10 @@ public final class ReturnToEtcd implements AutoCloseable {
         EtcdSetup setup = EtcdSetup.recorded(root)
                 .orElseThrow(() -> refusal(
                         "this release has not run there as the etcd command",
-                        "Start the member once. Or run node-agent backup create --format etcd, and restore that"
-                                + " snapshot with etcdutl."));
+                        Advice.of(
+                                "Start the member once. Or run ",
+                                Step.of("backup create", "--format etcd"),
+                                ", and restore that" + " snapshot with etcdutl.")));
         EtcdDirectory etcd = setup.directory(root);
         requireNoDatabase(etcd);
         List<Member> voters = stopped.position().members().stream()
@@ -165,9 +169,9 @@ public final class ReturnToEtcd implements AutoCloseable {
         }
     }
 
-    private AgentException refusal(String reason, String remedy) {
+    private AgentException refusal(String reason, CharSequence remedy) {
         return new AgentException(
-                ExitCode.CONFLICT, "ETCD_RETURN", "Cannot return " + root + " to etcd: " + reason + ".", remedy);
+                ErrorKind.CONFLICT, "ETCD_RETURN", "Cannot return " + root + " to etcd: " + reason + ".", remedy);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.quorlite.agent.etcd.takeover;
 
 import io.quorlite.agent.etcd.peer.PeerClient;
 import io.quorlite.backup.DamagedBackupException;
+import io.quorlite.common.internal.Step;
 import io.quorlite.internal.backup.EtcdSnapshot;
 import io.quorlite.internal.etcdformat.EtcdContents;
 import io.quorlite.internal.etcdformat.EtcdReader;
@@ -184,8 +185,8 @@ public final class RunningEtcd {
         }
         Matcher version = VERSION.matcher(response);
         if (!version.find() || !version.group(2).matches("3\\.[567]")) {
-            throw new IOException(
-                    member.url() + " does not run etcd 3.5 to 3.7; upgrade etcd first, or use 'node-agent import'");
+            throw new IOException(member.url() + " does not run etcd 3.5 to 3.7; upgrade etcd first, or use '"
+                    + Step.of("import") + "'");
         }
         return "etcd " + version.group(1) + " at " + member.url();
     }

@@ -1,7 +1,7 @@
 package io.quorlite.agent.etcd.tls;
 
-import io.quorlite.jdbc.session.internal.Pem;
-import io.quorlite.jdbc.session.internal.TlsContexts;
+import io.quorlite.common.internal.Pem;
+import io.quorlite.common.internal.TlsContexts;
 import io.quorlite.node.internal.cluster.pki.Credentials;
 import io.quorlite.node.internal.cluster.pki.ReloadingIdentity;
 import io.quorlite.node.internal.support.error.AgentException;

@@ -1,8 +1,8 @@
 package io.quorlite.agent.etcd.tls;
 
 import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.error.ErrorTranslator;
-import io.quorlite.node.internal.support.error.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,7 +46,7 @@ final class ReloadedFiles<T> {
             this.value = loader.load();
         } catch (IOException | GeneralSecurityException e) {
             throw new AgentException(
-                    ExitCode.USAGE, "cannot load " + names(files) + ": " + ErrorTranslator.describe(e));
+                    ErrorKind.USAGE, "cannot load " + names(files) + ": " + ErrorTranslator.describe(e));
         }
     }
 

@@ -1,7 +1,7 @@
 package io.quorlite.agent.etcd.tls;
 
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.List;
@@ -84,7 +84,7 @@ public record TlsVersions(List<String> protocols, List<String> cipherSuites) {
     }
 
     private static AgentException invalid(String message) {
-        return new AgentException(ExitCode.USAGE, message);
+        return new AgentException(ErrorKind.USAGE, message);
     }
 
     SSLParameters restrict(SSLParameters parameters) {

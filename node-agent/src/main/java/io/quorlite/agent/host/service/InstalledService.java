@@ -3,7 +3,7 @@ package io.quorlite.agent.host.service;
 import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -114,7 +114,8 @@ public record InstalledService(String name, boolean systemd, Path file, Path dir
             return process(List.of("rc-service", name, "status")).exitValue() == 0
                     ? Optional.empty()
                     : Optional.of(new Exit(
-                            ExitCode.INTERNAL_ERROR.number(), Files.exists(log) ? Files.readAllLines(log) : List.of()));
+                            ErrorKind.INTERNAL_ERROR.number(),
+                            Files.exists(log) ? Files.readAllLines(log) : List.of()));
         }
         Map<String, String> state = new HashMap<>();
         output(List.of(
@@ -245,7 +246,7 @@ public record InstalledService(String name, boolean systemd, Path file, Path dir
         String output = String.join("\n", ended.words());
         if (ended.exitValue() != 0) {
             throw new AgentException(
-                    ExitCode.INTERNAL_ERROR,
+                    ErrorKind.INTERNAL_ERROR,
                     "SERVICE",
                     "'" + String.join(" ", command) + "' failed: " + output.strip(),
                     "");

@@ -5,7 +5,7 @@ import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.host.config.InPlaceMove;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -259,12 +259,12 @@ public record ServiceFile(Path path, String name, String content, boolean execut
     public void install(DataFolder folder, String account) throws IOException, InterruptedException {
         if (!System.getProperty("user.name").equals("root")) {
             throw new AgentException(
-                    ExitCode.USAGE, "Installing a service requires root. To preview the service file, add --dry-run.");
+                    ErrorKind.USAGE, "Installing a service requires root. To preview the service file, add --dry-run.");
         }
         requireAccount(account);
         if (Files.exists(path) && !isOf(folder, Files.readString(path))) {
             throw new AgentException(
-                    ExitCode.CONFLICT,
+                    ErrorKind.CONFLICT,
                     "SERVICE",
                     path + " already exists and belongs to another data directory.",
                     "Remove that file, or rename this data directory.");
@@ -280,7 +280,7 @@ public record ServiceFile(Path path, String name, String content, boolean execut
             InstalledService.run(List.of("id", "-u", account));
         } catch (AgentException e) {
             throw new AgentException(
-                    ExitCode.USAGE,
+                    ErrorKind.USAGE,
                     "NO_ACCOUNT",
                     "Cannot run the service as user " + account + ": the user does not exist.",
                     "Create the user: useradd --system --shell /usr/sbin/nologin " + account

@@ -1,7 +1,7 @@
 package io.quorlite.agent.node.lifecycle;
 
 import io.quorlite.agent.node.BackgroundProcess;
-import io.quorlite.jdbc.session.internal.Pem;
+import io.quorlite.common.internal.Pem;
 import io.quorlite.node.internal.admin.api.NodeStatus;
 import io.quorlite.node.internal.cluster.pki.PkiDirectory;
 import io.quorlite.node.internal.host.config.DataFolder;
@@ -12,7 +12,7 @@ import io.quorlite.node.internal.setup.NodeSetup;
 import io.quorlite.node.internal.setup.StartAction;
 import io.quorlite.node.internal.setup.StartIntent;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,7 +31,7 @@ public final class FirstNode {
         if (DirectoryStart.prepare(folder, StartIntent.INIT) == StartAction.ADOPT) {
             if (new BackgroundProcess(folder).process().isPresent()) {
                 throw new AgentException(
-                        ExitCode.CONFLICT,
+                        ErrorKind.CONFLICT,
                         "A plaintext node is running in " + folder.root() + ". Stop it first; init keeps its data.");
             }
             // check first, so that init creates no files that the data directory's owner cannot open
@@ -81,13 +81,13 @@ public final class FirstNode {
 
     private void importCa(@Nullable Path caCertificate, @Nullable Path caKey) throws IOException {
         if (caCertificate == null || caKey == null) {
-            throw new AgentException(ExitCode.USAGE, "--ca-cert and --ca-key must be specified together");
+            throw new AgentException(ErrorKind.USAGE, "--ca-cert and --ca-key must be specified together");
         }
         try {
             ProvidedCa.store(folder, TextFile.read(caCertificate), TextFile.read(caKey));
         } catch (CertificateException e) {
             throw new AgentException(
-                    ExitCode.IDENTITY, "the CA in " + caCertificate + " cannot be used: " + e.getMessage());
+                    ErrorKind.IDENTITY, "the CA in " + caCertificate + " cannot be used: " + e.getMessage());
         }
     }
 

@@ -1,8 +1,9 @@
 package io.quorlite.agent.node.lifecycle;
 
 import io.quorlite.agent.node.BackgroundProcess;
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.internal.raft.snapshot.SnapshotProgress;
-import io.quorlite.internal.support.Suggestion;
 import io.quorlite.node.internal.admin.api.ClusterStatus;
 import io.quorlite.node.internal.admin.api.MemberStatus;
 import io.quorlite.node.internal.admin.api.NodeStatus;
@@ -11,7 +12,7 @@ import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.host.config.Sizes;
 import io.quorlite.node.internal.runtime.JoinTicket;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.progress.ProgressListener;
 import io.quorlite.replication.PeerAddress;
 import java.io.IOException;
@@ -231,13 +232,15 @@ public final class JoiningNode {
         boolean removed = removeFromCluster(contact, id);
         if (!removed) {
             return new AgentException(
-                    ExitCode.TIMEOUT,
+                    ErrorKind.TIMEOUT,
                     "OUTCOME_UNKNOWN",
                     "The join did not complete (" + why
                             + "), and the request to roll it back failed. The cluster rolls it back automatically"
                             + " unless this node still completes it.",
-                    "Check the membership: " + Suggestion.on("a member", "status")
-                            + ". To resume the join, run the same command again. The node's log: " + folder.log());
+                    Advice.of(
+                            "Check the membership: ",
+                            Step.on("a member", "status"),
+                            ". To resume the join, run the same command again. The node's log: " + folder.log()));
         }
         Optional<ProcessHandle> running = background.process();
         if (running.isPresent()) {
@@ -245,7 +248,7 @@ public final class JoiningNode {
         }
         Path aside = OldData.moveAside(folder);
         return new AgentException(
-                ExitCode.TIMEOUT,
+                ErrorKind.TIMEOUT,
                 "JOIN_FAILED",
                 "The join failed: " + why + ". The cluster has removed the node, and the token can be reused.",
                 "The node's data and log were moved to " + aside);

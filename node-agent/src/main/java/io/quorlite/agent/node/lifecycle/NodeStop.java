@@ -7,7 +7,7 @@ import io.quorlite.node.internal.admin.api.StopCheck;
 import io.quorlite.node.internal.admin.client.AdminClient;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -46,7 +46,7 @@ public record NodeStop(DataFolder folder, ProcessHandle process) {
         String owner = process.info().user().orElse(self);
         if (!self.equals("root") && !self.equals(owner)) {
             throw new AgentException(
-                    ExitCode.UNREACHABLE,
+                    ErrorKind.UNREACHABLE,
                     "PERMISSION_DENIED",
                     "Permission denied: the node runs as " + owner + " (process " + process.pid()
                             + "), but this command runs as " + self + ".",
@@ -84,7 +84,7 @@ public record NodeStop(DataFolder folder, ProcessHandle process) {
         }
         if (!new BackgroundProcess(folder).stop(process, limit, waiting)) {
             throw new AgentException(
-                    ExitCode.TIMEOUT,
+                    ErrorKind.TIMEOUT,
                     "TIMEOUT",
                     "The node did not stop within " + limit.toSeconds() + " s. Process " + process.pid()
                             + " is still shutting down.",

@@ -1,15 +1,15 @@
 package io.quorlite.agent.node.lifecycle;
 
+import io.quorlite.common.internal.Step;
 import io.quorlite.internal.storage.directory.DirectoryLock;
 import io.quorlite.internal.storage.files.DataFile;
 import io.quorlite.internal.storage.files.DurableFile;
-import io.quorlite.internal.support.Suggestion;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.host.config.InPlaceMove;
 import io.quorlite.node.internal.setup.StagingFolders;
 import io.quorlite.node.internal.setup.StartAction;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,8 +43,8 @@ public final class OldData {
      * directory.
      */
     public static String undoCommand(DataFolder folder, Path aside) {
-        return "mv " + Suggestion.quoted(aside.toString()) + (aside.startsWith(folder.root()) ? "/* " : " ")
-                + Suggestion.quoted(folder.root().toString());
+        return "mv " + Step.quoted(aside.toString()) + (aside.startsWith(folder.root()) ? "/* " : " ")
+                + Step.quoted(folder.root().toString());
     }
 
     /**
@@ -70,7 +70,7 @@ public final class OldData {
             return aside;
         } catch (IOException e) {
             throw new AgentException(
-                    ExitCode.INTERNAL_ERROR,
+                    ErrorKind.INTERNAL_ERROR,
                     "NOT_MOVED",
                     folder.root() + " cannot be moved to " + aside + ": " + e.getMessage(),
                     "Move its contents away by hand.");

@@ -1,6 +1,6 @@
 package io.quorlite.agent.node.lifecycle;
 
-import io.quorlite.internal.support.Suggestion;
+import io.quorlite.common.internal.Step;
 import io.quorlite.node.internal.admin.client.AdminClient;
 import io.quorlite.node.internal.admin.routes.AdminRoutes;
 import io.quorlite.node.internal.admin.routes.ContinuousBackupRoutes;
@@ -17,7 +17,7 @@ import io.quorlite.node.internal.runtime.DirectoryHolder;
 import io.quorlite.node.internal.runtime.NodeSettings;
 import io.quorlite.node.internal.setup.NodeSetup;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -104,7 +104,7 @@ public record SettingsChange(DataFolder folder, Path file, AdminClient node, Dur
                         key,
                         folder.isEmbedded()
                                 ? "needs a restart of the application"
-                                : "needs restart: node-agent restart" + Suggestion.dataDir(folder.root()));
+                                : "needs restart: " + Step.of("restart").in(folder.root()));
             }
         }
         share(wanted, states);
@@ -135,7 +135,7 @@ public record SettingsChange(DataFolder folder, Path file, AdminClient node, Dur
                     .forEach(key -> states.put(key, "applied"));
         } catch (AgentException e) {
             // a node of an older release lacks the route, or shares fewer settings
-            if (e.exitCode() != ExitCode.VERSION_SKEW && e.exitCode() != ExitCode.USAGE) {
+            if (e.kind() != ErrorKind.VERSION_SKEW && e.kind() != ErrorKind.USAGE) {
                 keys.forEach(
                         key -> states.put(key, "saved on this node, but not yet for the cluster: " + e.getMessage()));
             }

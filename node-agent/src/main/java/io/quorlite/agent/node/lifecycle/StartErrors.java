@@ -1,8 +1,9 @@
 package io.quorlite.agent.node.lifecycle;
 
 import io.quorlite.agent.node.StopAdvice;
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.internal.storage.directory.StorePresence;
-import io.quorlite.internal.support.Suggestion;
 import io.quorlite.node.internal.cluster.pki.LeafIdentity;
 import io.quorlite.node.internal.cluster.settings.SharedSettings;
 import io.quorlite.node.internal.host.config.DataFolder;
@@ -11,9 +12,10 @@ import io.quorlite.node.internal.host.config.NodeLauncher;
 import io.quorlite.node.internal.host.config.SettingKey;
 import io.quorlite.node.internal.setup.StartRefusedException;
 import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.error.ErrorTranslator;
-import io.quorlite.node.internal.support.error.ExitCode;
 import java.io.IOException;
+import java.nio.file.Path;
 
 /** The exit codes and remedies of a refused start. Stateless. */
 public final class StartErrors {
@@ -37,36 +39,50 @@ public final class StartErrors {
         return switch (refusal.reason()) {
             case NO_NODE ->
                 new AgentException(
-                        ExitCode.USAGE,
+                        ErrorKind.USAGE,
                         "NOT_INITIALISED",
                         text,
-                        "Create one: node-agent init, or node-agent join <token>; or select another directory with --data-dir");
+                        Advice.of(
+                                "Create one: ",
+                                Step.of("init"),
+                                ", or ",
+                                Step.of("join", "<token>"),
+                                "; or select another directory with --data-dir"));
             case NODE_EXISTS ->
                 conflict(
                         "INITIALISED",
                         text,
-                        "Start it: node-agent start; check it: node-agent status; or move its data aside: node-agent reset");
-            case ALREADY_MEMBER -> conflict("MEMBER", text, "Start it: node-agent start");
+                        Advice.of(
+                                "Start it: ",
+                                Step.of("start"),
+                                "; check it: ",
+                                Step.of("status"),
+                                "; or move its data aside: ",
+                                Step.of("reset")));
+            case ALREADY_MEMBER -> conflict("MEMBER", text, Advice.of("Start it: ", Step.of("start")));
             case OTHER_DATA -> conflict("DATA_PRESENT", dataPresent(folder), "");
-            case NO_CLUSTER_CA -> conflict("NO_CLUSTER_CA", text, "Create one: node-agent init");
+            case NO_CLUSTER_CA -> conflict("NO_CLUSTER_CA", text, Advice.of("Create one: ", Step.of("init")));
             case UNFINISHED_JOIN ->
                 conflict(
                         "UNFINISHED_JOIN",
                         text,
-                        "Repeat the join command, or give the join up: node-agent reset"
-                                + Suggestion.dataDir(folder.root()));
+                        Advice.of(
+                                "Repeat the join command, or give the join up: ",
+                                Step.of("reset").in(folder.root())));
             case DATA_LOST, IDENTITY_LOST ->
                 new AgentException(
-                        ExitCode.REFUSED_UNSAFE,
+                        ErrorKind.REFUSED_UNSAFE,
                         "DATA_LOST",
                         text,
-                        PUT_BACK + (etcd ? afterLossOfEtcdMember() : afterLoss(folder)));
+                        Advice.of(PUT_BACK, (etcd ? afterLossOfEtcdMember() : afterLoss(folder))));
             case ETCD_DATA ->
                 conflict(
                         "ETCD_DATA",
                         text,
-                        "While etcd is running: etcdctl snapshot save FILE. Then: node-agent restore FILE"
-                                + " --data-dir NEW_DIR. See docs/guides/replace-etcd.md for other ways to migrate.");
+                        Advice.of(
+                                "While etcd is running: etcdctl snapshot save FILE. Then: ",
+                                Step.of("restore", "FILE").in(Path.of("NEW_DIR")),
+                                ". See docs/guides/replace-etcd.md for other ways to migrate."));
             case OF_ETCD_COMMAND ->
                 conflict(
                         "ETCD_COMMAND",
@@ -76,36 +92,44 @@ public final class StartErrors {
             case OF_APPLICATION -> folder.managedByApplication();
             case BACKUP_EXISTS ->
                 new AgentException(
-                        ExitCode.REFUSED_UNSAFE,
+                        ErrorKind.REFUSED_UNSAFE,
                         "BACKUP_EXISTS",
                         text,
-                        (etcd
+                        Advice.of(
+                                etcd
                                         ? "To restore it, start one member with only itself in --initial-cluster, and then add the others. "
-                                        : "To bring the cluster back, use node-agent restore instead. ")
-                                + refusal.override());
+                                        : Advice.of(
+                                                "To bring the cluster back, use ", Step.of("restore"), " instead. "),
+                                refusal.override()));
             case BACKUP_UNREADABLE ->
-                new AgentException(ErrorTranslator.exitCode(refusal), "BACKUP_UNREADABLE", text, refusal.override());
+                new AgentException(ErrorTranslator.kind(refusal), "BACKUP_UNREADABLE", text, refusal.override());
             case PEERS_RUN -> conflict("PEERS_RUN", text, replace(folder));
             case NO_QUORUM ->
                 new AgentException(
-                        ExitCode.NO_LEADER,
+                        ErrorKind.NO_LEADER,
                         "NO_QUORUM",
                         text,
-                        "Start them, and then this node. "
-                                + (StorePresence.in(folder.root()) == StorePresence.PRESENT
+                        Advice.of(
+                                "Start them, and then this node. ",
+                                StorePresence.in(folder.root()) == StorePresence.PRESENT
                                         ? StopAdvice.afterCorruption(folder)
-                                        : "If they cannot regain a quorum: "
-                                                + Suggestion.on("an intact member", "recover force-single") + ".\n"
-                                                + restoreOrReset(folder)));
+                                        : Advice.of(
+                                                "If they cannot regain a quorum: ",
+                                                Step.on("an intact member", "recover force-single"),
+                                                ".\n",
+                                                restoreOrReset(folder))));
             // A cause such as a wrong clock can pass, so the exit code lets a supervisor retry.
             case REJOIN_FAILED ->
                 new AgentException(
-                        ExitCode.INTERNAL_ERROR, "JOIN_FAILED", text, "If that persists: " + replace(folder));
+                        ErrorKind.INTERNAL_ERROR,
+                        "JOIN_FAILED",
+                        text,
+                        Advice.of("If that persists: ", replace(folder)));
         };
     }
 
-    private static AgentException conflict(String code, String text, String hint) {
-        return new AgentException(ExitCode.CONFLICT, code, text, hint);
+    private static AgentException conflict(String code, String text, CharSequence hint) {
+        return new AgentException(ErrorKind.CONFLICT, code, text, hint);
     }
 
     private static String dataPresent(DataFolder folder) {
@@ -121,26 +145,33 @@ public final class StartErrors {
         }
     }
 
-    private static String replace(DataFolder folder) {
-        return Suggestion.on("a member", "remove-node <name>") + ", if this node is still listed; "
-                + Suggestion.on("a member", "add-node") + "; then here: node-agent join --reset <token>"
-                + Suggestion.dataDir(folder.root());
+    private static CharSequence replace(DataFolder folder) {
+        return Advice.of(
+                Step.on("a member", "remove-node", "<name>"),
+                ", if this node is still listed; ",
+                Step.on("a member", "add-node"),
+                "; then here: ",
+                Step.of("join", "--reset <token>").in(folder.root()));
     }
 
-    private static String afterLoss(DataFolder folder) {
-        return "If other members have the data: "
-                + (folder.isInitialised()
+    private static CharSequence afterLoss(DataFolder folder) {
+        return Advice.of(
+                "If other members have the data: ",
+                (folder.isInitialised()
                         ? replace(folder)
-                        : "run 'etcdctl member remove' and 'etcdctl member add', and start with an empty directory")
-                + "\n" + restoreOrReset(folder);
+                        : "run 'etcdctl member remove' and 'etcdctl member add', and start with an empty directory"),
+                "\n",
+                restoreOrReset(folder));
     }
 
-    private static String restoreOrReset(DataFolder folder) {
-        String directory = Suggestion.dataDir(folder.root());
+    private static CharSequence restoreOrReset(DataFolder folder) {
         String target = SharedSettings.lastKnown(folder).text(SettingKey.BACKUP_CONTINUOUS_TARGET);
-        return "If no member has the data: node-agent restore "
-                + (target.isEmpty() ? "BACKUP" : Suggestion.quoted(target)) + directory
-                + "\nTo give the data up: node-agent reset" + directory;
+        return Advice.of(
+                "If no member has the data: ",
+                Step.of("restore", target.isEmpty() ? "BACKUP" : Step.quoted(target))
+                        .in(folder.root()),
+                "\nTo give the data up: ",
+                Step.of("reset").in(folder.root()));
     }
 
     private static String afterLossOfEtcdMember() {

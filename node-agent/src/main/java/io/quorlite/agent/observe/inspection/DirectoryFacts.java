@@ -1,6 +1,6 @@
 package io.quorlite.agent.observe.inspection;
 
-import io.quorlite.jdbc.session.internal.Pem;
+import io.quorlite.common.internal.Pem;
 import io.quorlite.node.internal.host.config.DataFolder;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -82,8 +82,8 @@ public final class AgentLogging extends ContextAwareBase implements Configurator
                 .atError()
                 .setCause(failure instanceof AgentException ? null : failure)
                 .addKeyValue("code", error.code())
-                .addKeyValue(JsonLogLayout.EXIT_CODE, error.exitCode().number())
-                .log(error.text());
+                .addKeyValue(JsonLogLayout.EXIT_CODE, error.kind().number())
+                .log(error.text().toString());
     }
 
     /**

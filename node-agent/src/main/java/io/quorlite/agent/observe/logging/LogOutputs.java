@@ -11,7 +11,7 @@ import ch.qos.logback.core.rolling.RollingFileAppender;
 import ch.qos.logback.core.rolling.SizeBasedTriggeringPolicy;
 import ch.qos.logback.core.util.FileSize;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -56,7 +56,8 @@ public final class LogOutputs {
             appender.start();
             if (!appender.isStarted()) {
                 throw new AgentException(
-                        ExitCode.USAGE, "cannot open the log file " + output + "; check its directory and permissions");
+                        ErrorKind.USAGE,
+                        "cannot open the log file " + output + "; check its directory and permissions");
             }
             root.addAppender(new QueuedAppender(appender));
         }

@@ -5,8 +5,8 @@ import com.sun.net.httpserver.HttpServer;
 import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.node.internal.admin.server.StatusPage;
 import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.error.ErrorTranslator;
-import io.quorlite.node.internal.support.error.ExitCode;
 import io.quorlite.node.internal.support.http.ErrorReply;
 import io.quorlite.node.internal.support.http.Json;
 import java.io.IOException;
@@ -74,7 +74,7 @@ public final class PageServer implements AutoCloseable {
             return page;
         } catch (IOException | IllegalArgumentException e) { // IllegalArgumentException: port out of range
             throw new AgentException(
-                    ExitCode.USAGE,
+                    ErrorKind.USAGE,
                     "PORT",
                     "Cannot serve the status page on " + HOST + ":" + port + ": " + e.getMessage() + ".",
                     "Choose another --port, or omit it to use any free port.");
@@ -140,7 +140,7 @@ public final class PageServer implements AutoCloseable {
             return Response.error(
                     405,
                     new AgentException(
-                            ExitCode.USAGE,
+                            ErrorKind.USAGE,
                             "METHOD",
                             "the status page is read-only and accepts only GET requests",
                             ""));
@@ -157,7 +157,7 @@ public final class PageServer implements AutoCloseable {
         if (!target.equals(StatusPage.STATUS)
                 && !target.equals(StatusPage.TOP)
                 && !ACTIVITY.matcher(target).matches()) {
-            return Response.error(404, new AgentException(ExitCode.USAGE, "NOT_FOUND", "there is no " + path, ""));
+            return Response.error(404, new AgentException(ErrorKind.USAGE, "NOT_FOUND", "there is no " + path, ""));
         }
         if (!hasKey(exchange)) {
             return forbidden("the access key is missing or wrong; open the full URL that the running 'ui' command"
@@ -176,7 +176,7 @@ public final class PageServer implements AutoCloseable {
     }
 
     private static Response forbidden(String why) {
-        return Response.error(403, new AgentException(ExitCode.IDENTITY, "FORBIDDEN", "Refused: " + why + ".", ""));
+        return Response.error(403, new AgentException(ErrorKind.IDENTITY, "FORBIDDEN", "Refused: " + why + ".", ""));
     }
 
     @Override

@@ -5,7 +5,7 @@ import io.quorlite.agent.sql.shell.SqlErrors;
 import io.quorlite.jdbc.session.internal.ImportStatements;
 import io.quorlite.jdbc.session.internal.RequestEffects;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -176,7 +176,7 @@ final class ImportTarget implements AutoCloseable {
             TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new AgentException(ExitCode.INTERRUPTED, "interrupted");
+            throw new AgentException(ErrorKind.INTERRUPTED, "interrupted");
         }
     }
 

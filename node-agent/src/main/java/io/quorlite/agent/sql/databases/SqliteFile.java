@@ -7,7 +7,7 @@ import io.quorlite.internal.sql.statement.DatabaseForeignKeys;
 import io.quorlite.internal.sql.statement.ReservedNames;
 import io.quorlite.node.internal.host.config.TemporaryDirectory;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -79,7 +79,7 @@ public final class SqliteFile implements AutoCloseable {
     public static SqliteFile open(Path file, Path temp, LongPredicate hasTempSpace) {
         if (!Files.isRegularFile(file)) {
             throw new AgentException(
-                    ExitCode.USAGE, "NO_FILE", "File " + file + " does not exist or is not a regular file.", "");
+                    ErrorKind.USAGE, "NO_FILE", "File " + file + " does not exist or is not a regular file.", "");
         }
         SqliteFile opened = null;
         boolean verified = false;
@@ -92,7 +92,7 @@ public final class SqliteFile implements AutoCloseable {
             return opened;
         } catch (SQLException | IOException e) {
             throw new AgentException(
-                    ExitCode.CORRUPTION, "UNREADABLE", file + " cannot be read: " + e.getMessage() + ".", adviceOn(e));
+                    ErrorKind.CORRUPTION, "UNREADABLE", file + " cannot be read: " + e.getMessage() + ".", adviceOn(e));
         } finally {
             if (opened != null && !verified) {
                 opened.close();
@@ -122,7 +122,7 @@ public final class SqliteFile implements AutoCloseable {
     private Path newCopy(long bytes) throws IOException {
         if (!hasTempSpace.test(bytes)) {
             throw new AgentException(
-                    ExitCode.NO_SPACE,
+                    ErrorKind.NO_SPACE,
                     "NO_ROOM",
                     "Not enough free disk space in " + temp + " for a temporary copy of " + file + " (" + bytes
                             + " bytes). An import makes up to two copies.",
@@ -142,7 +142,7 @@ public final class SqliteFile implements AutoCloseable {
     private void requireIntact() throws SQLException {
         try (BareTrees trees = new BareTrees(connection)) {
             trees.corruption().ifPresent(finding -> {
-                throw new AgentException(ExitCode.CORRUPTION, "DAMAGED", file + " is corrupt: " + finding, SALVAGE);
+                throw new AgentException(ErrorKind.CORRUPTION, "DAMAGED", file + " is corrupt: " + finding, SALVAGE);
             });
         }
     }
@@ -196,7 +196,7 @@ public final class SqliteFile implements AutoCloseable {
             }
         } catch (SQLException e) {
             throw new AgentException(
-                    ExitCode.USAGE,
+                    ErrorKind.USAGE,
                     "NOT_CONVERTIBLE",
                     file + " cannot be converted from UTF-16: " + e.getMessage() + ".",
                     "Copy its data into a UTF-8 database, with the application or with sqlite3's .dump.");

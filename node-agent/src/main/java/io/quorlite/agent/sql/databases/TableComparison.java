@@ -3,7 +3,7 @@ package io.quorlite.agent.sql.databases;
 import io.quorlite.agent.sql.databases.Transfer.Progress;
 import io.quorlite.agent.sql.shell.Names;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -97,7 +97,7 @@ final class TableComparison {
 
     private static AgentException differs(SourceTable table, String where) {
         return new AgentException(
-                ExitCode.CORRUPTION,
+                ErrorKind.CORRUPTION,
                 "DIFFERENT",
                 "Verification failed: table " + table.name() + " differs from the source file " + where + ".",
                 "Check whether another client is writing to the database.");

@@ -3,7 +3,7 @@ package io.quorlite.agent.sql.databases;
 import io.quorlite.agent.sql.shell.SqlErrors;
 import io.quorlite.jdbc.session.Condition;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.sql.SQLException;
@@ -55,7 +55,7 @@ public final class Transfer implements AutoCloseable {
             String table = target.text("SELECT name FROM sqlite_schema LIMIT 1");
             if (table != null) {
                 throw new AgentException(
-                        ExitCode.CONFLICT,
+                        ErrorKind.CONFLICT,
                         "NOT_EMPTY",
                         "The target database is not empty: it already contains " + table + ". Nothing was changed.",
                         "Choose another database name, or drop the existing database first.");
@@ -94,14 +94,14 @@ public final class Transfer implements AutoCloseable {
         if (Condition.FOREIGN_KEY.sqlState().equals(failure.getSQLState())
                 || message.contains("foreign key mismatch")) {
             return new AgentException(
-                    ExitCode.CORRUPTION,
+                    ErrorKind.CORRUPTION,
                     "FOREIGN_KEYS",
                     message,
                     "To keep all rows in a database that does not enforce foreign keys, add --no-foreign-keys."
                             + " Or fix the keys in a copy of the file; 'PRAGMA foreign_key_check' lists the violations.");
         }
         return Condition.TOO_LARGE.sqlState().equals(failure.getSQLState())
-                ? new AgentException(ExitCode.USAGE, "TOO_LARGE", message, "")
+                ? new AgentException(ErrorKind.USAGE, "TOO_LARGE", message, "")
                 : plain;
     }
 

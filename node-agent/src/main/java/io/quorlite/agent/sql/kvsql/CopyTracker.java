@@ -3,7 +3,7 @@ package io.quorlite.agent.sql.kvsql;
 import io.quorlite.agent.data.keys.ScratchSpace;
 import io.quorlite.agent.sql.kvsql.KeyTables.Progress;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -40,7 +40,7 @@ final class CopyTracker {
 
     void requireNotCancelled() {
         if (cancelled.get()) {
-            throw new AgentException(ExitCode.INTERRUPTED, "Interrupted while copying the keys.");
+            throw new AgentException(ErrorKind.INTERRUPTED, "Interrupted while copying the keys.");
         }
     }
 

@@ -5,8 +5,9 @@ import io.quorlite.agent.data.keys.KeyVersions.Extent;
 import io.quorlite.agent.data.keys.ScratchSpace;
 import io.quorlite.agent.sql.shell.Database;
 import io.quorlite.agent.sql.shell.DotCommand;
+import io.quorlite.common.internal.Advice;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -164,7 +165,7 @@ public final class KeyTables implements Database {
         String kind = names.size() > 1 && names.get(0).equals("create") ? names.get(1) : "";
         if ((kind.equals("view") || kind.equals("trigger")) && (names.contains(KV) || names.contains(HISTORY))) {
             throw new AgentException(
-                    ExitCode.USAGE,
+                    ErrorKind.USAGE,
                     "NOT_TEMPORARY",
                     "A " + kind
                             + " on kv or history must be temporary, because these tables exist only in this session.",
@@ -194,7 +195,7 @@ public final class KeyTables implements Database {
                     throw e;
                 }
                 if (pinned > 0 || attempt == ATTEMPTS) {
-                    throw new AgentException(ExitCode.USAGE, e.code(), String.valueOf(e.getMessage()), "");
+                    throw new AgentException(ErrorKind.USAGE, e.code(), Advice.of(e), "");
                 }
             }
         }
@@ -203,7 +204,7 @@ public final class KeyTables implements Database {
     private static void requireReached(long revision, Extent extent) {
         if (revision > extent.revision()) {
             throw new AgentException(
-                    ExitCode.USAGE,
+                    ErrorKind.USAGE,
                     "FUTURE_REVISION",
                     "Revision " + revision + " is a future revision; the current revision is " + extent.revision()
                             + ".",
@@ -327,7 +328,7 @@ public final class KeyTables implements Database {
         try {
             return Math.max(1, Long.parseLong(text));
         } catch (NumberFormatException e) {
-            throw new AgentException(ExitCode.USAGE, ".revision takes a number or 'now', not '" + text + "'");
+            throw new AgentException(ErrorKind.USAGE, ".revision takes a number or 'now', not '" + text + "'");
         }
     }
 

@@ -5,7 +5,7 @@ import static java.util.stream.Collectors.groupingBy;
 
 import io.quorlite.agent.sql.shell.ImportOptions.Dialect;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -238,6 +238,6 @@ record CsvColumns(List<String> targets, @Nullable CsvRow header) {
     }
 
     private static AgentException error(String problem, String hint) {
-        return new AgentException(ExitCode.USAGE, "CSV", problem, hint);
+        return new AgentException(ErrorKind.USAGE, "CSV", problem, hint);
     }
 }

@@ -2,7 +2,7 @@ package io.quorlite.agent.sql.shell;
 
 import io.quorlite.node.internal.host.config.TextLines;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -36,7 +36,7 @@ final class CsvContent {
 
     private final TextLines lines;
     private final ImportOptions options;
-    private final CsvReader rows;
+    private final CsvRows rows;
     private final CsvColumns columns;
     private final CsvNumbers numbers;
     private final Queue<CsvNumbers.Row> ahead = new ArrayDeque<>(); // rows that are read, but not yet returned
@@ -61,7 +61,7 @@ final class CsvContent {
         }
         if (row == null && (skipped == null || stored.isEmpty())) {
             throw new AgentException(
-                    ExitCode.USAGE,
+                    ErrorKind.USAGE,
                     "CSV",
                     "There are no rows in " + options.file().path() + ".",
                     "");

@@ -3,7 +3,7 @@ package io.quorlite.agent.sql.shell;
 import io.quorlite.agent.sql.shell.ImportOptions.Dialect;
 import io.quorlite.node.internal.host.config.TextLines;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -31,7 +31,7 @@ final class CsvFormat {
     private CsvFormat() {}
 
     /** Returns a parser that is positioned at the file's first row. */
-    static CsvReader open(TextLines lines, ImportOptions options) throws IOException {
+    static CsvRows open(TextLines lines, ImportOptions options) throws IOException {
         List<String> sample = new ArrayList<>();
         String line;
         for (long chars = 0;
@@ -47,7 +47,7 @@ final class CsvFormat {
                 ? options.separator()
                 : lead > 0 ? declared.group(2).charAt(0) : separator(sample, options);
         Iterator<String> sampled = sample.listIterator(lead);
-        return new CsvReader(
+        return new CsvRows(
                 () -> sampled.hasNext() ? sampled.next() : lines.next(),
                 separator,
                 options.dialect() == Dialect.ASCII,
@@ -61,7 +61,7 @@ final class CsvFormat {
      */
     private static char separator(List<String> sample, ImportOptions options) throws IOException {
         if (options.dialect() == Dialect.ASCII) {
-            return CsvReader.UNIT_SEPARATOR;
+            return CsvRows.UNIT_SEPARATOR;
         }
         char best = ',';
         int most = 1;
@@ -77,7 +77,7 @@ final class CsvFormat {
         }
         if (most > EVEN_BONUS && score(sample, ',', options.skip()) <= 1) {
             throw new AgentException(
-                    ExitCode.USAGE,
+                    ErrorKind.USAGE,
                     "CSV",
                     "--csv means commas, but the cells of " + options.file().path() + " are separated by "
                             + describe(best) + ".",
@@ -98,7 +98,7 @@ final class CsvFormat {
      */
     private static int score(List<String> sample, char separator, int skip) throws IOException {
         Iterator<String> lines = sample.iterator();
-        CsvReader rows = new CsvReader(() -> lines.hasNext() ? lines.next() : null, separator, false, false, 1);
+        CsvRows rows = new CsvRows(() -> lines.hasNext() ? lines.next() : null, separator, false, false, 1);
         int first = 0;
         boolean even = true;
         try {
@@ -121,7 +121,7 @@ final class CsvFormat {
             case ',' -> "commas";
             case ';' -> "semicolons";
             case '\t' -> "tabs";
-            case CsvReader.UNIT_SEPARATOR -> "ASCII separators";
+            case CsvRows.UNIT_SEPARATOR -> "ASCII separators";
             default -> "'" + separator + "'";
         };
     }

@@ -2,7 +2,7 @@ package io.quorlite.agent.sql.shell;
 
 import io.quorlite.node.internal.host.config.TextLines;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -142,7 +142,7 @@ final class CsvImport {
             }
             AgentException error = SqlErrors.of(e);
             throw new AgentException(
-                    error.exitCode(),
+                    error.kind(),
                     error.code(),
                     "Line " + line.getAsLong() + " of " + rows.options().file().path() + ": " + error.getMessage(),
                     "No row was imported.");
@@ -175,7 +175,7 @@ final class CsvImport {
     private void requireOwn(String staging, CsvContent content, ImportOptions options) throws SQLException {
         if (Long.parseLong(catalog.texts("SELECT count(*) FROM " + staging).get(0)) != content.count()) {
             throw new AgentException(
-                    ExitCode.OVERTAKEN,
+                    ErrorKind.OVERTAKEN,
                     "Another .import into " + options.table() + " ran at the same time, so no row of "
                             + options.file().path() + " was imported; retry after it has finished.");
         }
@@ -220,7 +220,7 @@ final class CsvImport {
     private void requireActive(ImportOptions options) {
         if (cancelled.get()) {
             throw new AgentException(
-                    ExitCode.INTERRUPTED,
+                    ErrorKind.INTERRUPTED,
                     "Interrupted: no row of " + options.file().path() + " was imported.");
         }
     }

@@ -2,7 +2,7 @@ package io.quorlite.agent.sql.shell;
 
 import io.quorlite.jdbc.internal.value.UtcDates;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.time.DateTimeException;
 import java.time.LocalTime;
 import java.time.OffsetDateTime;
@@ -275,7 +275,7 @@ final class CsvNumbers {
     private AgentException error(Cell cell, String problem, String remedy) {
         Target target = targets.get(cell.column);
         return new AgentException(
-                ExitCode.USAGE,
+                ErrorKind.USAGE,
                 "CSV",
                 "Line " + cell.line + " of " + options.file().path() + ": " + quoted(cell) + " in column "
                         + CellText.visible(target.name + " (" + target.declaredType + ") ", false) + problem + ".",

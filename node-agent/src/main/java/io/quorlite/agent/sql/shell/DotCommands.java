@@ -1,7 +1,7 @@
 package io.quorlite.agent.sql.shell;
 
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -96,7 +96,7 @@ final class DotCommands {
         String hint = name.equals("separator")
                 ? ".import detects the separator; to name one, use .import --colsep CHAR"
                 : "See: .help";
-        throw new AgentException(ExitCode.USAGE, "NO_COMMAND", "Unknown command " + words.get(0) + ".", hint);
+        throw new AgentException(ErrorKind.USAGE, "NO_COMMAND", "Unknown command " + words.get(0) + ".", hint);
     }
 
     /** Splits a line into words, honouring quotes and ignoring trailing semicolons. */
@@ -130,7 +130,8 @@ final class DotCommands {
         String table = arguments.isEmpty() ? "" : arguments.get(0);
         List<String> statements = catalog.schema(table);
         if (statements.isEmpty() && !table.isEmpty()) {
-            throw new AgentException(ExitCode.USAGE, "NO_TABLE", "Table " + table + " does not exist.", "See: .tables");
+            throw new AgentException(
+                    ErrorKind.USAGE, "NO_TABLE", "Table " + table + " does not exist.", "See: .tables");
         }
         return String.join("\n", statements.stream().map(sql -> sql + ";").toList());
     }
@@ -146,7 +147,7 @@ final class DotCommands {
     private String headers(List<String> arguments) {
         String word = arguments.isEmpty() ? "" : arguments.get(0).toLowerCase(Locale.ROOT);
         if (!word.equals("on") && !word.equals("off")) {
-            throw new AgentException(ExitCode.USAGE, ".headers takes on or off");
+            throw new AgentException(ErrorKind.USAGE, ".headers takes on or off");
         }
         settings = settings.withHeaders(word.equals("on"));
         return "";
@@ -158,7 +159,7 @@ final class DotCommands {
             settings = settings.withCellWidth(width <= 0 ? 0 : Math.max(4, width));
             return "";
         } catch (NumberFormatException e) {
-            throw new AgentException(ExitCode.USAGE, ".width takes a number of characters");
+            throw new AgentException(ErrorKind.USAGE, ".width takes a number of characters");
         }
     }
 }

@@ -1,7 +1,7 @@
 package io.quorlite.agent.sql.shell;
 
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -114,7 +114,7 @@ record ImportOptions(
 
     private static int lines(String text) {
         if (!text.matches("[0-9]{1,9}")) {
-            throw new AgentException(ExitCode.USAGE, "--skip takes a number of lines, not '" + text + "'");
+            throw new AgentException(ErrorKind.USAGE, "--skip takes a number of lines, not '" + text + "'");
         }
         return Integer.parseInt(text);
     }
@@ -125,7 +125,7 @@ record ImportOptions(
         }
         if (text.length() != 1 || text.equals("\"")) {
             throw new AgentException(
-                    ExitCode.USAGE, "--colsep takes one character other than a double quote, not '" + text + "'");
+                    ErrorKind.USAGE, "--colsep takes one character other than a double quote, not '" + text + "'");
         }
         return text.charAt(0);
     }
@@ -134,11 +134,11 @@ record ImportOptions(
         return switch (text) {
             case "point", "." -> DecimalMark.POINT;
             case "comma", "," -> DecimalMark.COMMA;
-            default -> throw new AgentException(ExitCode.USAGE, "--decimal takes point or comma, not '" + text + "'");
+            default -> throw new AgentException(ErrorKind.USAGE, "--decimal takes point or comma, not '" + text + "'");
         };
     }
 
     private static AgentException usage(String problem) {
-        return new AgentException(ExitCode.USAGE, ExitCode.USAGE.name(), problem, USAGE);
+        return new AgentException(ErrorKind.USAGE, ErrorKind.USAGE.name(), problem, USAGE);
     }
 }

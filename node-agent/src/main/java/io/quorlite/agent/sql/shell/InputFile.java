@@ -2,7 +2,7 @@ package io.quorlite.agent.sql.shell;
 
 import io.quorlite.node.internal.host.config.TextLines;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
@@ -24,7 +24,7 @@ record InputFile(Path path, Charset encoding) {
             return Charset.forName(name);
         } catch (IllegalArgumentException e) {
             throw new AgentException(
-                    ExitCode.USAGE, "--encoding takes a name such as windows-1252 or UTF-16LE, not '" + name + "'");
+                    ErrorKind.USAGE, "--encoding takes a name such as windows-1252 or UTF-16LE, not '" + name + "'");
         }
     }
 
@@ -33,7 +33,7 @@ record InputFile(Path path, Charset encoding) {
         Path path = name.startsWith("~/") ? Path.of(System.getProperty("user.home"), name.substring(2)) : Path.of(name);
         if (!Files.exists(path) || Files.isDirectory(path)) {
             throw new AgentException(
-                    ExitCode.USAGE,
+                    ErrorKind.USAGE,
                     "NO_FILE",
                     "File " + path + " does not exist or is a directory.",
                     name.startsWith("|")

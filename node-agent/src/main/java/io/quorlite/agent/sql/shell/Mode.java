@@ -1,7 +1,7 @@
 package io.quorlite.agent.sql.shell;
 
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.PrintWriter;
 import java.util.Arrays;
 import java.util.Locale;
@@ -22,8 +22,8 @@ public enum Mode {
         return Arrays.stream(values())
                 .filter(mode -> mode.word().equalsIgnoreCase(word))
                 .findFirst()
-                .orElseThrow(() ->
-                        new AgentException(ExitCode.USAGE, ".mode takes table, csv, json or line, not '" + word + "'"));
+                .orElseThrow(() -> new AgentException(
+                        ErrorKind.USAGE, ".mode takes table, csv, json or line, not '" + word + "'"));
     }
 
     RowsWriter writer(PrintWriter out, ShellSettings settings) {

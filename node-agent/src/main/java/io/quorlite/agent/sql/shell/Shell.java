@@ -1,5 +1,7 @@
 package io.quorlite.agent.sql.shell;
 
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.internal.storage.sqlite.StorageException;
 import io.quorlite.jdbc.session.Session;
 import io.quorlite.jdbc.session.SessionException;
@@ -8,8 +10,8 @@ import io.quorlite.jdbc.session.internal.SqlText;
 import io.quorlite.jdbc.session.internal.SqlTokens;
 import io.quorlite.node.internal.host.config.TextLines;
 import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.error.ErrorTranslator;
-import io.quorlite.node.internal.support.error.ExitCode;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -118,11 +120,11 @@ public final class Shell {
             number++;
             if (cancelled) {
                 throw withLineNumber(
-                        number, new AgentException(ExitCode.USAGE, "CANCELLED", "The script was interrupted.", ""));
+                        number, new AgentException(ErrorKind.USAGE, "CANCELLED", "The script was interrupted.", ""));
             }
             if (line.indexOf('\0') >= 0) { // SQLite would ignore the rest of the statement, such as its WHERE clause
                 throw withLineNumber(
-                        number, new AgentException(ExitCode.USAGE, "SQL cannot contain a zero byte; write char(0)"));
+                        number, new AgentException(ErrorKind.USAGE, "SQL cannot contain a zero byte; write char(0)"));
             }
             int lineBreak = line.endsWith("\r\n") ? 2 : line.endsWith("\n") || line.endsWith("\r") ? 1 : 0;
             take(line.substring(0, line.length() - lineBreak), line.endsWith("\r"), number, false);
@@ -138,7 +140,7 @@ public final class Shell {
                 && connection.isWrapperFor(Session.class)
                 && connection.unwrap(Session.class).inTransaction()) {
             throw new AgentException(
-                    ExitCode.USAGE,
+                    ErrorKind.USAGE,
                     "SQL",
                     "The script ended inside a transaction, so that transaction was rolled back.",
                     "Check whether the script is truncated. End the transaction with COMMIT or ROLLBACK.");
@@ -162,11 +164,11 @@ public final class Shell {
     private String watch(List<String> arguments) throws SQLException, IOException {
         List<SqlText> texts = SqlText.split(arguments.get(0));
         if (texts.size() != 1 || !texts.get(0).onlyReads()) {
-            throw new AgentException(ExitCode.USAGE, ".watch takes one query that does not write");
+            throw new AgentException(ErrorKind.USAGE, ".watch takes one query that does not write");
         }
         if (!database.connection().isWrapperFor(Session.class)) {
             throw new AgentException(
-                    ExitCode.USAGE, ".watch needs an SQL database; to follow keys: node-agent kv watch");
+                    ErrorKind.USAGE, Advice.of(".watch needs an SQL database; to follow keys: ", Step.of("kv watch")));
         }
 
         ShellStatement query = new ShellStatement(texts.get(0), 0);
@@ -202,9 +204,9 @@ public final class Shell {
                 }
                 failures = 0;
             } catch (SQLException e) {
-                ExitCode kind = SqlErrors.exitCode(String.valueOf(e.getSQLState()));
-                lost = replaceable && kind == ExitCode.UNREACHABLE;
-                if ((!lost && kind != ExitCode.OVERTAKEN) || ++failures == WATCH_FAILURES_MAX) {
+                ErrorKind kind = SqlErrors.exitCode(String.valueOf(e.getSQLState()));
+                lost = replaceable && kind == ErrorKind.UNREACHABLE;
+                if ((!lost && kind != ErrorKind.OVERTAKEN) || ++failures == WATCH_FAILURES_MAX) {
                     throw e;
                 }
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(WATCH_POLL_MILLIS));
@@ -223,11 +225,11 @@ public final class Shell {
     private String read(List<String> arguments) throws IOException {
         boolean hasEncoding = arguments.size() == 3 && arguments.get(0).equals("--encoding");
         if (arguments.size() != 1 && !hasEncoding) {
-            throw new AgentException(ExitCode.USAGE, "Usage: .read [--encoding NAME] FILE");
+            throw new AgentException(ErrorKind.USAGE, "Usage: .read [--encoding NAME] FILE");
         }
         if (readDepth == READ_DEPTH_MAX) {
             throw new AgentException(
-                    ExitCode.USAGE,
+                    ErrorKind.USAGE,
                     ".read is nested more than " + READ_DEPTH_MAX
                             + " levels deep; check whether a script reads itself");
         }
@@ -289,7 +291,7 @@ public final class Shell {
     private static void requireIntact(String typed) {
         if (typed.indexOf('\ufffd') >= 0) {
             throw new AgentException(
-                    ExitCode.USAGE,
+                    ErrorKind.USAGE,
                     "ENCODING",
                     "The input contains the replacement character U+FFFD, so it was not run.",
                     "Set the terminal and the locale to the same encoding. For the character itself, write char(65533).");
@@ -377,10 +379,10 @@ public final class Shell {
         String place =
                 file != null ? file + ", line " + line + ": " : line == 0 || oneLine ? "" : "line " + line + ": ";
         return new AgentException( // the error text may contain table or column names from untrusted files
-                failure.exitCode(),
+                failure.kind(),
                 failure.code(),
                 CellText.visible(place + failure.getMessage(), true),
-                CellText.visible(failure.hint(), true));
+                CellText.visible(failure.hint().text(), true));
     }
 
     /** Cancels the running statement or command, if there is one. */

@@ -2,13 +2,15 @@ package io.quorlite.agent.sql.shell;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.internal.sql.statement.DatabaseDates;
 import io.quorlite.internal.sql.statement.ReservedNames;
 import io.quorlite.jdbc.session.Condition;
 import io.quorlite.jdbc.session.internal.SqlText;
 import io.quorlite.jdbc.session.internal.SqlTokens;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -93,12 +95,12 @@ final class SqlDump {
                 && patterns.isEmpty()
                 && !new Catalog(connection).tables().isEmpty()) {
             throw new AgentException(
-                    ExitCode.USAGE,
+                    ErrorKind.USAGE,
                     "There are only temporary tables, which a dump omits; copy them with CREATE TABLE … AS SELECT.");
         }
         if (entries.isEmpty() && !patterns.isEmpty()) {
             throw new AgentException(
-                    ExitCode.USAGE,
+                    ErrorKind.USAGE,
                     "NO_TABLE",
                     "No stored table or view matches " + String.join(" or ", patterns) + ".",
                     "See: .tables");
@@ -132,10 +134,10 @@ final class SqlDump {
 
     private static AgentException inexact(String name, String reason) {
         return new AgentException(
-                ExitCode.USAGE,
+                ErrorKind.USAGE,
                 "NOT_DUMPABLE",
                 "Cannot dump " + name + ": " + reason + ".",
-                "For an exact copy, run: node-agent sql export DATABASE FILE");
+                Advice.of("For an exact copy, run: ", Step.of("sql export", "DATABASE FILE")));
     }
 
     private void printSettings() throws SQLException {
@@ -271,7 +273,7 @@ final class SqlDump {
             for (long count = 0; rows.next(); count++) {
                 if (count % CHECK_ROWS == 0 && stopped.getAsBoolean()) {
                     throw new AgentException(
-                            ExitCode.USAGE, "CANCELLED", "The dump was interrupted, and is incomplete.", "");
+                            ErrorKind.USAGE, "CANCELLED", "The dump was interrupted, and is incomplete.", "");
                 }
                 long rowid = rowidName == null ? lastRowid + 1 : rows.getLong(columns.size() + 1);
                 String start = rowid == lastRowid + 1

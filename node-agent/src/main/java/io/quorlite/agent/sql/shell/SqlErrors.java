@@ -3,7 +3,7 @@ package io.quorlite.agent.sql.shell;
 import io.quorlite.jdbc.session.Condition;
 import io.quorlite.jdbc.session.internal.SqlTokens;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.sql.SQLException;
 import java.util.Locale;
 import java.util.regex.Matcher;
@@ -47,7 +47,7 @@ public final class SqlErrors {
                         "The statement has the character U+%04X (%s) outside quotes. Replace it with a plain space or quote.",
                         character,
                         Character.getName(character));
-                return new AgentException(error.exitCode(), error.code(), message, hint);
+                return new AgentException(error.kind(), error.code(), message, hint);
             }
         }
         return error;
@@ -63,7 +63,7 @@ public final class SqlErrors {
             return error;
         }
         return new AgentException(
-                error.exitCode(),
+                error.kind(),
                 error.code(),
                 message,
                 "Unlike sqlite3, Quorlite enforces foreign keys by default, so a dump must list parent rows first.\n"
@@ -79,15 +79,15 @@ public final class SqlErrors {
         }
     }
 
-    static ExitCode exitCode(String state) {
+    static ErrorKind exitCode(String state) {
         return switch (state) {
-            case "08007" -> ExitCode.TIMEOUT;
-            case "40001" -> ExitCode.OVERTAKEN;
-            case "57P02" -> ExitCode.INTERNAL_ERROR;
-            case "28000", "42501" -> ExitCode.TOKEN;
-            case "53100" -> ExitCode.NO_SPACE;
-            case "XX001" -> ExitCode.CORRUPTION;
-            default -> state.startsWith("08") ? ExitCode.UNREACHABLE : ExitCode.USAGE;
+            case "08007" -> ErrorKind.TIMEOUT;
+            case "40001" -> ErrorKind.OVERTAKEN;
+            case "57P02" -> ErrorKind.INTERNAL_ERROR;
+            case "28000", "42501" -> ErrorKind.TOKEN;
+            case "53100" -> ErrorKind.NO_SPACE;
+            case "XX001" -> ErrorKind.CORRUPTION;
+            default -> state.startsWith("08") ? ErrorKind.UNREACHABLE : ErrorKind.USAGE;
         };
     }
 }

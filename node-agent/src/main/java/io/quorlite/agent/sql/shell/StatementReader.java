@@ -3,7 +3,7 @@ package io.quorlite.agent.sql.shell;
 import io.quorlite.jdbc.session.internal.SqlSplitter;
 import io.quorlite.jdbc.session.internal.SqlText;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
@@ -48,7 +48,7 @@ final class StatementReader {
         }
         if (splitter.pendingChars() > STATEMENT_CHARS_MAX) {
             throw new AgentException(
-                    ExitCode.USAGE,
+                    ErrorKind.USAGE,
                     "The statement that starts in line " + start + " is longer than " + STATEMENT_CHARS_MAX
                             + " characters; check for an unclosed quote.");
         }

@@ -172,7 +172,7 @@ public final class TerminalPrompt implements Shell.Prompt, AutoCloseable {
 
     @Override
     public void failed(AgentException failure) {
-        terminal.writer().println(CellText.visible(failure.text(), true));
+        terminal.writer().println(CellText.visible(failure.text().toString(), true));
         terminal.flush();
     }
 

@@ -2,7 +2,7 @@ package io.quorlite.agent.support.demo;
 
 import io.quorlite.node.internal.admin.server.StatusPage;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -111,7 +111,7 @@ public final class DemoCluster implements AutoCloseable {
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }
         throw new AgentException(
-                ExitCode.NO_LEADER,
+                ErrorKind.NO_LEADER,
                 "No leader was elected within " + LEADER_MAX.toSeconds() + " s. This machine may be overloaded.");
     }
 

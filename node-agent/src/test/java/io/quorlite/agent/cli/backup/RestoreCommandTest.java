@@ -14,7 +14,7 @@ import io.quorlite.node.internal.data.restore.RestoreChanges;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.setup.DirectoryStart;
 import io.quorlite.node.internal.setup.StagingFolders;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
@@ -63,7 +63,7 @@ class RestoreCommandTest {
 
             assertThat(run("restore", backup.toString(), "--data-dir", node.toString()))
                     .as(err.toString())
-                    .isEqualTo(ExitCode.REFUSED_UNSAFE.number());
+                    .isEqualTo(ErrorKind.REFUSED_UNSAFE.number());
         }
         assertThat(err.toString()).contains("n2 at 127.0.0.1 is still running");
         assertThat(node.resolve("identity")).hasContent("damaged");
@@ -148,7 +148,7 @@ class RestoreCommandTest {
         byte[] content = Files.readAllBytes(snapshot);
         content[content.length / 2] ^= 1;
         Files.write(snapshot, content);
-        assertThat(run("backup", "verify", snapshot.toString())).isEqualTo(ExitCode.CORRUPTION.number());
+        assertThat(run("backup", "verify", snapshot.toString())).isEqualTo(ErrorKind.CORRUPTION.number());
         assertThat(err.toString()).contains("renamed cannot be used: the etcd snapshot is corrupt or truncated");
     }
 
@@ -258,7 +258,7 @@ class RestoreCommandTest {
     void refusesToStartOnEtcdDataDirectory(String command) throws Exception {
         Files.createFile(Files.createDirectories(folder.resolve("member/snap")).resolve("db"));
 
-        assertThat(run(command, "--data-dir", folder.toString())).isEqualTo(ExitCode.CONFLICT.number());
+        assertThat(run(command, "--data-dir", folder.toString())).isEqualTo(ErrorKind.CONFLICT.number());
 
         assertThat(err.toString()).contains("is an etcd data directory", "etcdctl snapshot save");
         assertThat(folder.resolve("identity")).doesNotExist();

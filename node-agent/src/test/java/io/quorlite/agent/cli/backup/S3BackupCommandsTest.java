@@ -14,7 +14,7 @@ import io.quorlite.node.internal.data.backup.targets.BackupTarget;
 import io.quorlite.node.internal.data.backup.targets.BackupTarget.StoredObject;
 import io.quorlite.node.internal.data.backup.targets.BackupTargets;
 import io.quorlite.node.internal.data.backup.targets.S3Settings;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.s3.FaultyRelay;
 import io.quorlite.testing.s3.S3Server;
@@ -91,7 +91,7 @@ class S3BackupCommandsTest {
             target.put("notes.txt", Files.writeString(folder.resolve("notes"), "not a backup"));
             target.put("copied-by-hand.db", folder.resolve("plain1"));
 
-            assertThat(run(relay.endpoint(), "backup", "list", location)).isEqualTo(ExitCode.CORRUPTION.number());
+            assertThat(run(relay.endpoint(), "backup", "list", location)).isEqualTo(ErrorKind.CORRUPTION.number());
             assertThat(out)
                     .contains(names)
                     .contains(

@@ -10,7 +10,7 @@ import io.quorlite.node.internal.data.backup.targets.BackupTargets;
 import io.quorlite.node.internal.data.backup.targets.S3Location;
 import io.quorlite.node.internal.data.backup.targets.S3Settings;
 import io.quorlite.node.internal.data.backup.targets.TargetException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.testing.Directories;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.s3.S3Server;
@@ -144,24 +144,24 @@ class S3PermissionsTest {
                 .as(() -> output)
                 .isZero();
         assertThat(output).contains("revision 4");
-        assertThat(run(own, "backup", "verify", own.location() + "/missing.db")).isEqualTo(ExitCode.USAGE.number());
+        assertThat(run(own, "backup", "verify", own.location() + "/missing.db")).isEqualTo(ErrorKind.USAGE.number());
 
         RestrictedLocation reader = new RestrictedLocation(own.location(), server.getOnlyCredentialsFile());
         assertThat(run(reader, "backup", "verify", own.location() + "/one.db.zst"))
                 .as(() -> output)
                 .isZero();
-        assertThat(run(reader, "backup", "list", own.location())).isEqualTo(ExitCode.TOKEN.number());
+        assertThat(run(reader, "backup", "list", own.location())).isEqualTo(ErrorKind.TOKEN.number());
 
         RestrictedLocation other = server.newRestrictedLocation();
-        assertThat(run(other, "backup", "verify", own.location(), passphrase)).isEqualTo(ExitCode.TOKEN.number());
-        assertThat(run(other, "restore", own.location() + "/one.db.zst")).isEqualTo(ExitCode.TOKEN.number());
+        assertThat(run(other, "backup", "verify", own.location(), passphrase)).isEqualTo(ErrorKind.TOKEN.number());
+        assertThat(run(other, "restore", own.location() + "/one.db.zst")).isEqualTo(ErrorKind.TOKEN.number());
         assertThat(output).contains("cannot read " + own.location() + "/one.db.zst: ", "403");
-        assertThat(run(other, "restore", other.location())).isEqualTo(ExitCode.TOKEN.number());
+        assertThat(run(other, "restore", other.location())).isEqualTo(ErrorKind.TOKEN.number());
         assertThat(output).contains("403", "There is no continuous backup under that prefix either");
 
         Files.writeString(
                 own.credentialsFile(), Files.readString(own.credentialsFile()).replace(S3Server.SECRET_KEY, "wrong"));
-        assertThat(run(own, "backup", "verify", own.location(), passphrase)).isEqualTo(ExitCode.TOKEN.number());
+        assertThat(run(own, "backup", "verify", own.location(), passphrase)).isEqualTo(ErrorKind.TOKEN.number());
         assertThat(output).contains("check the access key and the secret key");
     }
 }

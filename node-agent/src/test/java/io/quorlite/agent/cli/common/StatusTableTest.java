@@ -1,6 +1,5 @@
 package io.quorlite.agent.cli.common;
 
-import static java.util.function.UnaryOperator.identity;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.agent.cli.output.TextTable;
@@ -131,6 +130,7 @@ class StatusTableTest {
                 databases,
                 "0.2",
                 sqlRoom,
+                null,
                 null);
     }
 
@@ -147,7 +147,7 @@ class StatusTableTest {
 
     @Test
     void leavesArbiterOutOfClientEndpoints() {
-        assertThat(StatusTable.of(withArbiterIn("c"), true, NOW, Colours.OFF, identity()))
+        assertThat(StatusTable.of(withArbiterIn("c"), true, NOW, Colours.OFF, CharSequence::toString))
                 .containsPattern("n3 +arbiter")
                 .contains("leader domain: a\n", "client endpoints: https://10.0.0.11:2379,https://10.0.0.12:2379\n")
                 .doesNotContain("10.0.0.13:2379");
@@ -171,7 +171,8 @@ class StatusTableTest {
                 List.of(),
                 "losing one more node stops writes. Start n3, or replace it: node-agent remove-node n3");
 
-        assertThat(StatusTable.of(cluster, false, NOW, Colours.OFF, identity())).isEqualTo("""
+        assertThat(StatusTable.of(cluster, false, NOW, Colours.OFF, CharSequence::toString))
+                .isEqualTo("""
                 CLUSTER c1f2-77aa   HA no (2 of 3 voters respond, tolerates 0 failures)
                 revision 48213   db 1.2 GB of 8.0 GB   last backup 2 h ago
                 NODE  ROLE            STATE    ADDRESS         LAG  DB      CERT
@@ -190,7 +191,12 @@ class StatusTableTest {
         databases.add(new DatabaseSummary("other", 8_192, 0, "degraded", "n2 needs a snapshot from another node"));
         List<MemberStatus> members = List.of(voter(1, true));
 
-        assertThat(StatusTable.of(cluster(0, members, List.of(), null, databases), false, NOW, Colours.OFF, identity()))
+        assertThat(StatusTable.of(
+                        cluster(0, members, List.of(), null, databases),
+                        false,
+                        NOW,
+                        Colours.OFF,
+                        CharSequence::toString))
                 .endsWith("""
 
                         SQL DATABASE  SIZE    LAG  STATE
@@ -201,7 +207,12 @@ class StatusTableTest {
         for (int i = 0; i < 10; i++) {
             databases.add(new DatabaseSummary("more" + i, 8_192, 0, "healthy", ""));
         }
-        assertThat(StatusTable.of(cluster(0, members, List.of(), null, databases), false, NOW, Colours.OFF, identity()))
+        assertThat(StatusTable.of(
+                        cluster(0, members, List.of(), null, databases),
+                        false,
+                        NOW,
+                        Colours.OFF,
+                        CharSequence::toString))
                 .contains("other ", "12 total")
                 .doesNotContain("more1", "app");
     }
@@ -216,7 +227,7 @@ class StatusTableTest {
                         false,
                         NOW,
                         Colours.OFF,
-                        identity()))
+                        CharSequence::toString))
                 .endsWith("""
 
                         SQL DATABASE  SIZE              LAG  STATE
@@ -233,7 +244,7 @@ class StatusTableTest {
                 List.of(new ClusterStatus.Warning("W-TWO-VOTERS", "2 voters tolerate 0 failures: …")),
                 null);
 
-        assertThat(StatusTable.of(cluster, false, NOW, Colours.OFF, identity()))
+        assertThat(StatusTable.of(cluster, false, NOW, Colours.OFF, CharSequence::toString))
                 .startsWith("CLUSTER c1f2-77aa   HA no (2 voters tolerate 0 failures)\nrevision")
                 .endsWith("WARNING: 2 voters tolerate 0 failures: …\n");
     }
@@ -251,11 +262,11 @@ class StatusTableTest {
     void colouredOutputHasSameTextAsPlainOutput() {
         ClusterStatus cluster = cluster(1, List.of(voter(1, true)), List.of(), "words");
 
-        String coloured = StatusTable.of(cluster, false, NOW, new Colours(true), identity());
+        String coloured = StatusTable.of(cluster, false, NOW, new Colours(true), CharSequence::toString);
 
         assertThat(coloured).contains("\u001b[31;1mDEGRADED: \u001b[0mwords");
         assertThat(coloured.replaceAll("\u001b\\[[0-9;]*m", ""))
-                .isEqualTo(StatusTable.of(cluster, false, NOW, Colours.OFF, identity()));
+                .isEqualTo(StatusTable.of(cluster, false, NOW, Colours.OFF, CharSequence::toString));
     }
 
     @Test
@@ -266,7 +277,12 @@ class StatusTableTest {
                 List.of(new ClusterStatus.Warning("W-TEST", "slow disk")),
                 "no quorum");
 
-        assertThat(StatusTable.of(cluster, false, NOW, Colours.OFF, text -> text.toUpperCase(Locale.ROOT)))
+        assertThat(StatusTable.of(
+                        cluster,
+                        false,
+                        NOW,
+                        Colours.OFF,
+                        text -> text.toString().toUpperCase(Locale.ROOT)))
                 .contains("leader domain: rack a", "n2: NOT REACHABLE", "WARNING: SLOW DISK", "DEGRADED: NO QUORUM");
     }
 

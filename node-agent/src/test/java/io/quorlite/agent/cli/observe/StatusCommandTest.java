@@ -39,6 +39,7 @@ class StatusCommandTest {
                 null,
                 null,
                 null,
+                null,
                 null);
     }
 

@@ -2,7 +2,7 @@ package io.quorlite.agent.cli.output;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.testing.RealTime;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -27,8 +27,7 @@ class OutputErrorsTest {
 
     @Test
     void reportsFullDiskAsNoSpace() {
-        assertThat(OutputErrors.toException("No space left on device").exitCode())
-                .isEqualTo(ExitCode.NO_SPACE);
-        assertThat(OutputErrors.toException("Input/output error").exitCode()).isEqualTo(ExitCode.INTERNAL_ERROR);
+        assertThat(OutputErrors.toException("No space left on device").kind()).isEqualTo(ErrorKind.NO_SPACE);
+        assertThat(OutputErrors.toException("Input/output error").kind()).isEqualTo(ErrorKind.INTERNAL_ERROR);
     }
 }

@@ -9,7 +9,7 @@ import io.quorlite.node.internal.data.backup.BackupStatus;
 import io.quorlite.node.internal.host.sysinfo.Finding;
 import io.quorlite.node.internal.host.sysinfo.Finding.Verdict;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.http.Json;
 import java.util.ArrayList;
 import java.util.List;
@@ -118,14 +118,14 @@ class UpgradeStatusTest {
                 () -> Requirements.requireCompatible(first, old.replacedBy(List.of("/new"), NEW, Map.of()), old),
                 "the node runs version 0.7.0");
         refused(() -> Requirements.requireNotFinalized(new Release(0, 7), old), "Cannot roll back");
-        assertThat(Requirements.nothingToRollBack(first, old).exitCode()).isEqualTo(ExitCode.VERSION_SKEW);
+        assertThat(Requirements.nothingToRollBack(first, old).kind()).isEqualTo(ErrorKind.VERSION_SKEW);
     }
 
     private static void refused(Runnable call, String words) {
         assertThatThrownBy(call::run)
                 .isInstanceOfSatisfying(
                         AgentException.class,
-                        refusal -> assertThat(refusal.exitCode()).isEqualTo(ExitCode.VERSION_SKEW))
+                        refusal -> assertThat(refusal.kind()).isEqualTo(ErrorKind.VERSION_SKEW))
                 .hasMessageContaining(words);
     }
 

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import io.quorlite.agent.cluster.upgrade.UpgradeState.Step;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.progress.ProgressListener;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -109,7 +109,7 @@ class VersionSwitchTest {
                     data = "damaged";
                 }
                 if (broken.contains(program.version()) || broken.contains(program.version() + " on " + data)) {
-                    throw new AgentException(ExitCode.CORRUPTION, "START_FAILED", "It cannot read its data.", "");
+                    throw new AgentException(ErrorKind.CORRUPTION, "START_FAILED", "It cannot read its data.", "");
                 }
                 running = program;
             });
@@ -172,7 +172,7 @@ class VersionSwitchTest {
             } else {
                 assertThat(end)
                         .isInstanceOfSatisfying(AgentException.class, refusal -> {
-                            assertThat(refusal.exitCode()).isEqualTo(ExitCode.CORRUPTION);
+                            assertThat(refusal.kind()).isEqualTo(ErrorKind.CORRUPTION);
                             assertThat(refusal.code()).isEqualTo("TAKEN_BACK");
                         })
                         .hasMessageContaining("is serving again with version 0.1.0")

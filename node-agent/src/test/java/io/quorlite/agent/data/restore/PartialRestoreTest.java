@@ -8,6 +8,7 @@ import com.google.gson.JsonParser;
 import io.quorlite.agent.cli.CommandLines;
 import io.quorlite.agent.data.keys.FileKeys;
 import io.quorlite.agent.data.keys.ScratchSpace;
+import io.quorlite.agent.node.ExitCode;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.ReadLevel;
 import io.quorlite.datastore.internal.MemberStore;
@@ -22,7 +23,7 @@ import io.quorlite.node.internal.admin.client.Endpoint;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.host.config.SettingKey;
 import io.quorlite.node.internal.runtime.StoreNode;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.http.Json;
 import io.quorlite.node.internal.support.http.KeyText;
 import io.quorlite.testing.Full;
@@ -103,7 +104,7 @@ class PartialRestoreTest {
 
         restore(ExitCode.OK, backup, "--prefix", "/a/", "--dry-run");
         assertThat(output).containsPattern("/a/\\* +1 +1 +1\n").contains("DELETES 1 key:\n  /a/new\n");
-        restore(ExitCode.USAGE, backup, "--prefix", "/a/");
+        restore(ExitCode.of(ErrorKind.USAGE), backup, "--prefix", "/a/");
         assertThat(output).contains("write 2 keys, DELETE 1 key");
         assertThat(store.revision()).isEqualTo(revision);
 
@@ -120,8 +121,8 @@ class PartialRestoreTest {
         restore(ExitCode.OK, backup, "--prefix", "/a/");
         assertThat(output).contains("No key differs", "Nothing was changed");
 
-        restore(ExitCode.CORRUPTION, undo, "--prefix", "/a/", "--yes");
-        restore(ExitCode.CORRUPTION, backup, "--undo", "--yes");
+        restore(ExitCode.of(ErrorKind.CORRUPTION), undo, "--prefix", "/a/", "--yes");
+        restore(ExitCode.of(ErrorKind.CORRUPTION), backup, "--undo", "--yes");
         put("/a/later", "3");
         restore(ExitCode.OK, undo, "--undo", "--yes");
         mistake.put("/a/later", "3");
@@ -151,7 +152,7 @@ class PartialRestoreTest {
         long revision = store.revision();
 
         for (String missing : List.of("--prefix=/c2/", "--namespace=newer", "--database=none")) {
-            restore(ExitCode.USAGE, backup, "--prefix", "/c/", missing, "--yes");
+            restore(ExitCode.of(ErrorKind.USAGE), backup, "--prefix", "/c/", missing, "--yes");
             assertThat(output).contains("The backup has no ");
         }
 
@@ -172,7 +173,7 @@ class PartialRestoreTest {
         "--prefix=a --undo, cannot be used with --undo"
     })
     void rejectsOptionsBeforeOpeningTheBackup(String options, String error) {
-        restore(ExitCode.USAGE, folder.resolve("missing.db"), options.split(" ", -1));
+        restore(ExitCode.of(ErrorKind.USAGE), folder.resolve("missing.db"), options.split(" ", -1));
 
         assertThat(output).contains(error);
     }
@@ -215,10 +216,10 @@ class PartialRestoreTest {
         put(key, "{\"metadata\":{\"deletionTimestamp\":\"2027-01-05T14:32:00Z\"}}");
         Path terminating = backup();
 
-        restore(ExitCode.REFUSED_UNSAFE, active, "--namespace", "ending", "--yes");
+        restore(ExitCode.of(ErrorKind.REFUSED_UNSAFE), active, "--namespace", "ending", "--yes");
         assertThat(output).contains("is still being deleted");
         restore(ExitCode.OK, active, "--namespace", "ending", "--while-terminating", "--yes");
-        restore(ExitCode.REFUSED_UNSAFE, terminating, "--namespace", "ending", "--yes");
+        restore(ExitCode.of(ErrorKind.REFUSED_UNSAFE), terminating, "--namespace", "ending", "--yes");
         assertThat(output).contains("was already being deleted");
         assertThat(values(key)).containsValue("{}");
     }
@@ -241,14 +242,14 @@ class PartialRestoreTest {
             other.backup(backup);
         }
 
-        restore(ExitCode.REFUSED_UNSAFE, backup, "--namespace=x", "--yes");
-        restore(ExitCode.USAGE, backup, "--namespace=x", "--other-cluster", "--yes");
+        restore(ExitCode.of(ErrorKind.REFUSED_UNSAFE), backup, "--namespace=x", "--yes");
+        restore(ExitCode.of(ErrorKind.USAGE), backup, "--namespace=x", "--other-cluster", "--yes");
         assertThat(output).contains("under /one/, /two/");
         restore(ExitCode.OK, backup, "--namespace=x", "--etcd-prefix=two", "--other-cluster", "--yes");
         assertThat(values("/one/")).isEmpty();
         assertThat(values("/two/")).containsOnlyKeys("/two/namespaces/x", "/two/pods/x/p");
 
-        restore(ExitCode.DEGRADED, backup, "--prefix=/big/", "--other-cluster", "--yes");
+        restore(ExitCode.of(ErrorKind.DEGRADED), backup, "--prefix=/big/", "--other-cluster", "--yes");
         assertThat(output).contains("requests.maxBytes", "  /big/value\n");
         assertThat(values("/big/")).containsOnlyKeys("/big/small");
     }
@@ -409,7 +410,7 @@ class PartialRestoreTest {
                 .contains(
                         "{\"resource\":\"nodes\",\"prefix\":\"/registry/\",\"created\":\"0\",\"changed\":\"0\",\"deleted\":\"1\"}");
 
-        run(ExitCode.USAGE, environment, "restore", backup.toString(), "--endpoint", endpoint());
+        run(ExitCode.of(ErrorKind.USAGE), environment, "restore", backup.toString(), "--endpoint", endpoint());
         assertThat(output).containsPattern("widgets.example.com +1 +0 +0\n").contains("Replace the ");
     }
 
@@ -430,7 +431,7 @@ class PartialRestoreTest {
         assertThat(output).containsPattern("pods +0 +1 +0\n");
 
         run(
-                ExitCode.UNREACHABLE,
+                ExitCode.of(ErrorKind.UNREACHABLE),
                 Map.of(),
                 "restore",
                 backup.toString(),
@@ -501,7 +502,7 @@ class PartialRestoreTest {
         int exitCode =
                 CommandLines.execute(environment, parser -> parser.setOut(both).setErr(both), arguments);
         output = text.toString();
-        assertThat(ExitCode.of(exitCode)).as(output).isEqualTo(expected);
+        assertThat(ErrorKind.of(exitCode)).as(output).isEqualTo(expected);
     }
 
     private JsonObject result() {

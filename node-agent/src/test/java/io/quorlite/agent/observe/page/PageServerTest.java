@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.testing.JdkSensitive;
 import java.io.IOException;
 import java.net.Socket;
@@ -22,7 +22,7 @@ class PageServerTest {
         if (path.equals("/v1/status")) {
             return "{\"asked\":\"" + path + "\"}";
         }
-        throw new AgentException(ExitCode.UNREACHABLE, "NOT_RUNNING", "The node does not run.", "");
+        throw new AgentException(ErrorKind.UNREACHABLE, "NOT_RUNNING", "The node does not run.", "");
     });
 
     @AfterEach
@@ -83,7 +83,7 @@ class PageServerTest {
             assertThatThrownBy(() -> PageServer.start(port, path -> ""))
                     .isInstanceOfSatisfying(
                             AgentException.class,
-                            refusal -> assertThat(refusal.exitCode()).isEqualTo(ExitCode.USAGE))
+                            refusal -> assertThat(refusal.kind()).isEqualTo(ErrorKind.USAGE))
                     .hasMessageContaining("127.0.0.1:" + port);
         }
     }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorlite.agent.data.keys.KeyVersions;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -55,8 +55,7 @@ class KeyTablesTest {
             for (String table : List.of("kv", "history")) {
                 assertThatThrownBy(() -> opened.prepare(List.of("select", table)))
                         .isInstanceOfSatisfying(
-                                AgentException.class,
-                                e -> assertThat(e.exitCode()).isEqualTo(ExitCode.INTERRUPTED));
+                                AgentException.class, e -> assertThat(e.kind()).isEqualTo(ErrorKind.INTERRUPTED));
             }
         }
     }
@@ -75,7 +74,7 @@ class KeyTablesTest {
     /** This applies even to a statement that copies no keys, because it may sort or fill its own table. */
     @Test
     void abortsStatementIfDiskIsAlmostFull() throws Exception {
-        AgentException full = new AgentException(ExitCode.NO_SPACE, "no room");
+        AgentException full = new AgentException(ErrorKind.NO_SPACE, "no room");
         try (Connection connection = DriverManager.getConnection("jdbc:sqlite::memory:");
                 Statement statement = connection.createStatement()) {
             SpaceGuard guard = SpaceGuard.on(connection, () -> {

@@ -151,8 +151,8 @@ class CsvImportTest {
                 "Report,,x\\na,b,c    | The CSV header in line 1 has no name for column 2",
                 "Report,,\\n1,2,3    | Line 2 of the CSV file has 3 cells, but line 1 defines 1 column",
                 "From,May,\\na,b,c   | The CSV header in line 1 has no name for column 3",
-                "a,b\\n1,~2\\n3,4     | line 2 of the CSV file: unclosed quote (~)",
-                "a,b\\n1,~2~3\\n      | line 2 of the CSV file: unexpected text after a closing quote",
+                "a,b\\n1,~2\\n3,4     | line 2 of the CSV file: Unclosed quoted field",
+                "a,b\\n1,~2~3\\n      | line 2 of the CSV file: Unexpected character after closing quote",
                 "                     | There are no rows in",
             })
     void reportsMalformedCsvAndCreatesNoTable(String text, String problem) {

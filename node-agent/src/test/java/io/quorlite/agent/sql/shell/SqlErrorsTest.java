@@ -11,7 +11,6 @@ class SqlErrorsTest {
     @ParameterizedTest
     @CsvSource({"40001, 15", "08007, 8", "08001, 3", "57P02, 1", "28000, 6", "53100, 14", "XX001, 11", "42000, 2"})
     void mapsSqlStatesToDistinctExitCodes(String state, int code) {
-        assertThat(SqlErrors.of(new SQLException("no", state)).exitCode().number())
-                .isEqualTo(code);
+        assertThat(SqlErrors.of(new SQLException("no", state)).kind().number()).isEqualTo(code);
     }
 }

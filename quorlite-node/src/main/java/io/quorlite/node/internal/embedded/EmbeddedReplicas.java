@@ -1,10 +1,10 @@
 package io.quorlite.node.internal.embedded;
 
+import io.quorlite.common.internal.TlsContexts;
 import io.quorlite.internal.storage.directory.DirectoryLock;
 import io.quorlite.internal.storage.directory.IdentityFile;
 import io.quorlite.internal.storage.directory.MemberIdentity;
 import io.quorlite.internal.support.Loggers;
-import io.quorlite.jdbc.session.internal.TlsContexts;
 import io.quorlite.node.internal.admin.api.CreateTokenRequest;
 import io.quorlite.node.internal.admin.client.AdminClient;
 import io.quorlite.node.internal.admin.client.Endpoint;

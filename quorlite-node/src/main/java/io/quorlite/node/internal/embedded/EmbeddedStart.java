@@ -1,11 +1,11 @@
 package io.quorlite.node.internal.embedded;
 
+import io.quorlite.common.internal.HeapBudget;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.datastore.internal.QuorumLoss;
 import io.quorlite.internal.storage.directory.IdentityFile;
 import io.quorlite.internal.storage.directory.MemberIdentity;
-import io.quorlite.jdbc.session.internal.HeapBudget;
 import io.quorlite.node.internal.cluster.token.JoinToken;
 import io.quorlite.node.internal.data.restore.FounderRestore;
 import io.quorlite.node.internal.data.restore.StartupSalvage;

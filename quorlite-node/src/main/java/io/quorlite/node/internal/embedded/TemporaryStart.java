@@ -1,9 +1,9 @@
 package io.quorlite.node.internal.embedded;
 
+import io.quorlite.common.internal.HeapBudget;
 import io.quorlite.internal.storage.files.FileModes;
 import io.quorlite.internal.support.FileTrees;
 import io.quorlite.internal.support.Loggers;
-import io.quorlite.jdbc.session.internal.HeapBudget;
 import io.quorlite.node.internal.host.config.Configuration;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.host.config.SettingKey;

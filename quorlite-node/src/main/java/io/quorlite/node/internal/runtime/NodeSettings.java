@@ -15,7 +15,7 @@ import io.quorlite.node.internal.host.config.SettingKey;
 import io.quorlite.node.internal.observe.activity.UsageSettings;
 import io.quorlite.node.internal.observe.tracing.TraceSettings;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.records.DatastoreWaits;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.PeerAddress;
@@ -141,7 +141,7 @@ public record NodeSettings(
         List<NamedPeer> peers = initialCluster.isBlank() ? List.of() : Addresses.parseCluster(initialCluster);
         if (secured && !peers.isEmpty()) {
             throw new AgentException(
-                    ExitCode.USAGE,
+                    ErrorKind.USAGE,
                     "--initial-cluster cannot be used with a node that was set up by init or join; add nodes"
                             + " to its cluster with join");
         }
@@ -198,7 +198,7 @@ public record NodeSettings(
                 .filter(peer -> peer.name().equals(name))
                 .findFirst()
                 .orElseThrow(() -> new AgentException(
-                        ExitCode.USAGE,
+                        ErrorKind.USAGE,
                         "--name " + name + " is not in --initial-cluster " + initialCluster
                                 + ": the list must include this node's own name"));
         String own = config.text(SettingKey.LISTEN_PEER);
@@ -228,7 +228,7 @@ public record NodeSettings(
         String text = config.text(SettingKey.LISTEN_SQL).strip();
         if (!text.isEmpty() && !config.isSecured()) {
             throw new AgentException(
-                    ExitCode.USAGE,
+                    ErrorKind.USAGE,
                     config.where(SettingKey.LISTEN_SQL)
                             + " needs a certificate; set the node up with init or join, or send SQL requests to the client port");
         }

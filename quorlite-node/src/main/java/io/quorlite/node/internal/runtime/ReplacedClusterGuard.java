@@ -1,11 +1,11 @@
 package io.quorlite.node.internal.runtime;
 
+import io.quorlite.common.internal.Step;
 import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.storage.files.DataFile;
 import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.internal.support.Loggers;
-import io.quorlite.internal.support.Suggestion;
 import io.quorlite.node.internal.cluster.pki.LeafIdentity;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.runtime.SplitBrainCheck.Successor;
@@ -163,14 +163,12 @@ final class ReplacedClusterGuard implements AutoCloseable {
                 .findIgnoringLeader(now)
                 .ifPresent(other -> LOG.error(
                         "split brain: 'recover force-single' turned {} ({}) into the new cluster {}, but this"
-                                + " cluster still has a leader and accepts writes. Keep only one of them: either run"
-                                + " node-agent remove-node {}{}, or stop this cluster's nodes and join them to"
+                                + " cluster still has a leader and accepts writes. Keep only one of them: either run {}, or stop this cluster's nodes and join them to"
                                 + " the new cluster",
                         other.name(),
                         other.address(),
                         other.clusterId(),
-                        other.name(),
-                        Suggestion.dataDir(folder.root())));
+                        Step.of("remove-node", other.name()).in(folder.root())));
     }
 
     @Override

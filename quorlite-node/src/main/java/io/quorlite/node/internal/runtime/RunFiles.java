@@ -3,7 +3,7 @@ package io.quorlite.node.internal.runtime;
 import io.quorlite.internal.storage.files.FileModes;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -43,7 +43,7 @@ final class RunFiles implements AutoCloseable {
                 PosixFilePermissions.toString(Files.getPosixFilePermissions(directory, LinkOption.NOFOLLOW_LINKS));
         if (!owner.equals(System.getProperty("user.name")) || !permissions.equals("rwx------")) {
             throw new AgentException(
-                    ExitCode.REFUSED_UNSAFE,
+                    ErrorKind.REFUSED_UNSAFE,
                     "Refused: the socket directory " + directory
                             + " must be private to the current user, but has owner " + owner + " and mode "
                             + permissions + ". Remove it, or use a shorter --data-dir.");

@@ -1,9 +1,9 @@
 package io.quorlite.node.internal.runtime;
 
+import io.quorlite.common.internal.TlsContexts;
 import io.quorlite.datastore.DatastoreStatus;
 import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.support.Loggers;
-import io.quorlite.jdbc.session.internal.TlsContexts;
 import io.quorlite.node.internal.admin.routes.NodeCleanup;
 import io.quorlite.node.internal.admin.server.AdminCaller;
 import io.quorlite.node.internal.cluster.join.Admissions;
@@ -24,7 +24,7 @@ import io.quorlite.node.internal.cluster.pki.RestoredCa;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.host.config.Version;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.server.internal.access.CallerRole;
 import io.quorlite.tls.CertificateCheck;
 import io.quorlite.tls.TlsIdentity;
@@ -192,7 +192,7 @@ final class Security implements AutoCloseable {
     static byte[] exportCa(@Nullable Security security, MemberStore store) throws IOException {
         if (security == null) {
             throw new AgentException(
-                    ExitCode.USAGE,
+                    ErrorKind.USAGE,
                     "NO_CLUSTER_CA",
                     "Cannot include the CA in a backup: this node runs without TLS or with certificates from files, so"
                             + " the cluster has no CA of its own.",
@@ -205,7 +205,7 @@ final class Security implements AutoCloseable {
                     store.status().clusterId());
         } catch (CertificateException e) {
             throw new AgentException(
-                    ExitCode.CONFLICT,
+                    ErrorKind.CONFLICT,
                     "CA_UNAVAILABLE",
                     "Cannot include the CA in a backup: " + e.getMessage() + ".",
                     "If a CA rotation has just started, retry in a few seconds. Otherwise use another node.");

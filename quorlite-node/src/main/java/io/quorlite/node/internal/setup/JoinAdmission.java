@@ -15,7 +15,7 @@ import io.quorlite.node.internal.host.config.Version;
 import io.quorlite.node.internal.runtime.JoinTicket;
 import io.quorlite.node.internal.runtime.NodeSettings;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.progress.ProgressListener;
 import io.quorlite.replication.PeerAddress;
 import java.io.IOException;
@@ -87,7 +87,7 @@ public record JoinAdmission(@Nullable PeerAddress contact, String version) {
         try {
             grant = exchange.send(millis -> request(parsed, request, node, millis, folder, limit), limit);
         } catch (AgentException e) {
-            if (e.exitCode() != ExitCode.TIMEOUT
+            if (e.kind() != ErrorKind.TIMEOUT
                     && setup != null
                     && JoinTicket.read(folder).isEmpty()) {
                 // the cluster did not admit this node, so delete the key pair and empty directories

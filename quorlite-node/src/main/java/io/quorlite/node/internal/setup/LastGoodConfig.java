@@ -1,16 +1,16 @@
 package io.quorlite.node.internal.setup;
 
+import io.quorlite.common.internal.Step;
 import io.quorlite.internal.storage.files.DataFile;
 import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.internal.support.Loggers;
-import io.quorlite.internal.support.Suggestion;
 import io.quorlite.node.internal.cluster.pki.PkiDirectory;
 import io.quorlite.node.internal.host.config.Configuration;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.host.config.SettingKey;
 import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.error.ErrorTranslator;
-import io.quorlite.node.internal.support.error.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -74,7 +74,7 @@ public record LastGoodConfig(DataFolder folder) {
                 && Files.isDirectory(copy())
                 && new PkiDirectory(folder.pki()).hasNode()) {
             throw new AgentException(
-                    ExitCode.USAGE,
+                    ErrorKind.USAGE,
                     "The node in " + folder.root() + " has certificates, but its configuration does not set tls.mode.");
         }
     }
@@ -85,8 +85,8 @@ public record LastGoodConfig(DataFolder folder) {
         try {
             for (Path name : files(copy())) {
                 if (differs(name)) {
-                    commands.add("cp " + Suggestion.quoted(copy().resolve(name).toString()) + " "
-                            + Suggestion.quoted(folder.root().resolve(name).toString()));
+                    commands.add("cp " + Step.quoted(copy().resolve(name).toString()) + " "
+                            + Step.quoted(folder.root().resolve(name).toString()));
                 }
             }
         } catch (IOException e) {

@@ -1,9 +1,10 @@
 package io.quorlite.node.internal.setup;
 
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.internal.storage.directory.IdentityFile;
 import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.internal.storage.files.FileModes;
-import io.quorlite.internal.support.Suggestion;
 import io.quorlite.node.internal.cluster.pki.IpLiteral;
 import io.quorlite.node.internal.cluster.pki.LeafCertificates;
 import io.quorlite.node.internal.cluster.pki.LeafIdentity;
@@ -18,7 +19,7 @@ import io.quorlite.node.internal.host.sysinfo.Port;
 import io.quorlite.node.internal.runtime.DirectoryHolder;
 import io.quorlite.node.internal.runtime.NodeSettings;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.replication.PeerAddress;
 import java.io.IOException;
 import java.net.Inet4Address;
@@ -96,7 +97,7 @@ public final class NodeSetup {
         boolean malformed = name && (host.matches("[0-9.]+") || !isHostName(host));
         if (malformed || (literal != null && (literal.isAnyLocalAddress() || literal.isMulticastAddress()))) {
             throw new AgentException(
-                    ExitCode.USAGE,
+                    ErrorKind.USAGE,
                     "ADVERTISE",
                     option + ": '" + host + "' is "
                             + (malformed ? "neither an IP address nor a host name." : "not the address of one host."),
@@ -182,7 +183,7 @@ public final class NodeSetup {
         String given = settings.get(SettingKey.NAME);
         if (stored != null && given != null && !stored.equals(given)) {
             throw new AgentException(
-                    ExitCode.CONFLICT,
+                    ErrorKind.CONFLICT,
                     "The data in " + folder.root() + " belongs to a node named " + stored
                             + "; omit --name, or use --name " + stored);
         }
@@ -265,12 +266,12 @@ public final class NodeSetup {
         if (!rejected.isEmpty()) {
             Finding first = rejected.get(0);
             throw new AgentException(
-                    ExitCode.PREFLIGHT,
+                    ErrorKind.PREFLIGHT,
                     "PREFLIGHT",
                     "This host failed a preflight check: " + first.name() + " " + first.value()
                             + (first.advice().isEmpty() ? "" : " (" + first.advice() + ")")
                             + (rejected.size() > 1 ? ", and " + (rejected.size() - 1) + " more" : "") + ".",
-                    "Show all checks: node-agent sysinfo" + Suggestion.dataDir(folder.root()));
+                    Advice.of("Show all checks: ", Step.of("sysinfo").in(folder.root())));
         }
         return findings;
     }

@@ -1,5 +1,6 @@
 package io.quorlite.node.internal.setup;
 
+import io.quorlite.common.internal.TlsContexts;
 import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.storage.directory.DirectoryLock;
 import io.quorlite.internal.storage.directory.IdentityFile;
@@ -10,7 +11,6 @@ import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.internal.support.FileTrees;
 import io.quorlite.internal.support.Loggers;
-import io.quorlite.jdbc.session.internal.TlsContexts;
 import io.quorlite.node.internal.admin.api.TokenReply;
 import io.quorlite.node.internal.admin.client.AdminClient;
 import io.quorlite.node.internal.admin.client.Endpoint;
@@ -33,7 +33,7 @@ import io.quorlite.node.internal.runtime.Node;
 import io.quorlite.node.internal.runtime.NodeSettings;
 import io.quorlite.node.internal.runtime.Peers;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.progress.ProgressListener;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -165,8 +165,8 @@ record Rejoin(DataFolder folder, NodeSettings node) {
                     return Optional.of(peer.getValue().post("/v1/rejoin" + query, null, type, CALL));
                 } catch (AgentException e) {
                     // One TLS error may be that peer's own fault, so only a response counts as the cluster's verdict.
-                    rejections += e.exitCode() == ExitCode.IDENTITY ? 1 : 0;
-                    removed |= e.code().equals("FORBIDDEN") || JoinOperations.NOT_A_MEMBER.equals(e.getMessage());
+                    rejections += e.kind() == ErrorKind.IDENTITY ? 1 : 0;
+                    removed |= e.code().equals("FORBIDDEN") || e.code().equals(JoinOperations.NOT_A_MEMBER);
                     obstacles.put(peer.getKey(), String.valueOf(e.getMessage()));
                 }
             }

@@ -5,7 +5,7 @@ import io.quorlite.internal.storage.files.DataFile;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.host.config.InPlaceMove;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,7 +42,7 @@ public final class StagingFolders {
         try {
             return DirectoryLock.take(folder.root());
         } catch (IOException e) {
-            throw new AgentException(ExitCode.CONFLICT, "RUNS", "Nothing was moved: " + e.getMessage() + ".", "");
+            throw new AgentException(ErrorKind.CONFLICT, "RUNS", "Nothing was moved: " + e.getMessage() + ".", "");
         }
     }
 

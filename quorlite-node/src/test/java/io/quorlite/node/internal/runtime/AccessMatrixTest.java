@@ -3,15 +3,15 @@ package io.quorlite.node.internal.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
+import io.quorlite.common.internal.Pem;
+import io.quorlite.common.internal.TlsContexts;
 import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.datastore.internal.auth.AuthChange;
 import io.quorlite.datastore.internal.auth.Caller;
 import io.quorlite.datastore.internal.auth.Permission;
 import io.quorlite.etcd.internal.auth.SqlTokenRecords;
 import io.quorlite.internal.support.EventLoops;
-import io.quorlite.jdbc.session.internal.Pem;
 import io.quorlite.jdbc.session.internal.SessionStream;
-import io.quorlite.jdbc.session.internal.TlsContexts;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.Op;
 import io.quorlite.node.internal.cluster.pki.CertificateRole;

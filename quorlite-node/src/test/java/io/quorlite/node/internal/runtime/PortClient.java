@@ -15,7 +15,7 @@ import io.grpc.netty.shaded.io.netty.channel.epoll.EpollDomainSocketChannel;
 import io.grpc.netty.shaded.io.netty.channel.unix.DomainSocketAddress;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslProvider;
-import io.quorlite.jdbc.session.internal.TlsContexts;
+import io.quorlite.common.internal.TlsContexts;
 import io.quorlite.server.internal.grpc.EncodedMessages;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;

@@ -2,7 +2,7 @@ package io.quorlite.systemtests.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.jdbc.session.internal.Pem;
+import io.quorlite.common.internal.Pem;
 import io.quorlite.systemtests.fixture.AgentCluster;
 import io.quorlite.systemtests.fixture.AgentNode;
 import io.quorlite.systemtests.fixture.ExternalCa;

@@ -3,10 +3,10 @@ package io.quorlite.systemtests.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.quorlite.common.internal.Pem;
 import io.quorlite.faults.Waiting;
 import io.quorlite.faults.cluster.Commands;
 import io.quorlite.faults.cluster.WallClock;
-import io.quorlite.jdbc.session.internal.Pem;
 import io.quorlite.node.internal.cluster.pki.Credentials;
 import io.quorlite.node.internal.cluster.pki.LeafIdentity;
 import io.quorlite.systemtests.fixture.AgentCluster;

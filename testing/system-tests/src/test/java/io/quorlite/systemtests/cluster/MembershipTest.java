@@ -12,8 +12,6 @@ import io.quorlite.systemtests.fixture.SteadyWrites;
 import io.quorlite.testing.Effort;
 import io.quorlite.testing.Hunt;
 import io.quorlite.testing.RealTime;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -147,11 +145,7 @@ class MembershipTest {
     }
 
     private static boolean runs(AgentNode node) {
-        try {
-            return node.process().isPresent();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return node.process().isPresent();
     }
 
     private static long count(Map<String, String> roles, String role) {

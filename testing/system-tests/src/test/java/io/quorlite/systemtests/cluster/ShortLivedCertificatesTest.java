@@ -2,8 +2,8 @@ package io.quorlite.systemtests.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorlite.common.internal.Pem;
 import io.quorlite.faults.Waiting;
-import io.quorlite.jdbc.session.internal.Pem;
 import io.quorlite.node.internal.cluster.pki.LeafIdentity;
 import io.quorlite.systemtests.fixture.AgentCluster;
 import io.quorlite.systemtests.fixture.AgentNode;

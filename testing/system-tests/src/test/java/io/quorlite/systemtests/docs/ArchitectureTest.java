@@ -114,6 +114,23 @@ class ArchitectureTest {
         return modifiers.contains(JavaModifier.PUBLIC) || modifiers.contains(JavaModifier.PROTECTED);
     }
 
+    /** A library suggests a {@code Step}, which each host words for its own user. */
+    @Test
+    void librariesKnowNoExitCodeOrCommandLine() throws IOException {
+        Pattern forbidden = Pattern.compile(
+                "\\bExitCode\\b|picocli|\"[^\"\\n]*(?<![\\w/.-])(node-agent|quorlite) (?!cluster|replicas|thread)[a-z]");
+        assertThat("\"See: node-agent status\"").containsPattern(forbidden);
+        List<Path> offenders = new ArrayList<>();
+        for (String library : ApiBaseline.LIBRARIES) {
+            for (Path file : sources(ROOT.resolve(library + "/src/main/java"))) {
+                if (forbidden.matcher(Files.readString(file)).find()) {
+                    offenders.add(file);
+                }
+            }
+        }
+        assertThat(offenders).isEmpty();
+    }
+
     @Test
     void packagesAreSmall() throws IOException {
         List<Path> files = sourcesOfAllModules("src/main/java");

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.faults.CommandResult;
 import io.quorlite.faults.Waiting;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.systemtests.fixture.Launcher;
 import io.quorlite.testing.FreePorts;
 import io.quorlite.testing.Full;
@@ -134,7 +134,7 @@ class EmbeddedNodeTest {
         join("c", "b");
         assertThat(quorlite(0, "c", "status", "--wait=ha").out()).contains("HA yes");
         for (String command : List.of("stop", "start", "restart", "reset --yes --force", "upgrade run")) {
-            assertThat(quorlite(ExitCode.CONFLICT.number(), "b", command.split(" "))
+            assertThat(quorlite(ErrorKind.CONFLICT.number(), "b", command.split(" "))
                             .all())
                     .contains("inside an application");
         }

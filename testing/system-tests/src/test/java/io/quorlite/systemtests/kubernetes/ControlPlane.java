@@ -1,6 +1,6 @@
 package io.quorlite.systemtests.kubernetes;
 
-import io.quorlite.jdbc.session.internal.Pem;
+import io.quorlite.common.internal.Pem;
 import io.quorlite.testing.TestKeys;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,7 +2,7 @@ package io.quorlite.systemtests.limits;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.quorlite.jdbc.session.internal.Pem;
+import io.quorlite.common.internal.Pem;
 import java.io.BufferedInputStream;
 import java.io.Closeable;
 import java.io.DataInputStream;

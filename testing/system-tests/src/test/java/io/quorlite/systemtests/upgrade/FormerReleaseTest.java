@@ -2,10 +2,10 @@ package io.quorlite.systemtests.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorlite.common.internal.Pem;
 import io.quorlite.faults.CommandResult;
 import io.quorlite.faults.RunningCommand;
 import io.quorlite.faults.Waiting;
-import io.quorlite.jdbc.session.internal.Pem;
 import io.quorlite.members.Release;
 import io.quorlite.systemtests.fixture.AgentCluster;
 import io.quorlite.systemtests.fixture.AgentNode;

@@ -1,13 +1,9 @@
 package io.quorlite.testing.s3;
 
+import io.quorlite.testing.TcpProxy;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -25,12 +21,10 @@ public final class FaultyRelay implements AutoCloseable {
         SLOW
     }
 
-    private static final int CHUNK_BYTES = 8 << 10;
+    private static final int RECEIVE_BYTES = 64 << 10;
     private static final long PAUSE_MILLIS = 20;
 
-    private final int serverPort;
-    private final ServerSocket listener;
-    private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
+    private final TcpProxy proxy;
     private final AtomicLong uploaded = new AtomicLong();
     private final AtomicLong downloaded = new AtomicLong();
     private final AtomicInteger connections = new AtomicInteger();
@@ -50,15 +44,18 @@ public final class FaultyRelay implements AutoCloseable {
      * @param unbound is bound to a free port on loopback, and closed with the relay
      */
     public FaultyRelay(int serverPort, ServerSocket unbound) throws IOException {
-        this.serverPort = serverPort;
-        this.listener = unbound;
-        listener.setReceiveBufferSize(8 * CHUNK_BYTES); // so that a sender soon notices a relay that does not read
-        listener.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-        start(this::accept);
+        unbound.setReceiveBufferSize(RECEIVE_BYTES); // so that a sender soon notices a relay that does not read
+        this.proxy = new TcpProxy(unbound, client -> {
+            connections.incrementAndGet();
+            if (mode == Mode.DOWN) {
+                throw new IOException("the relay is down");
+            }
+            return new TcpProxy.Route(serverPort, new byte[0], link(client, uploaded), link(client, downloaded));
+        });
     }
 
     public int port() {
-        return listener.getLocalPort();
+        return proxy.port();
     }
 
     public String endpoint() {
@@ -89,7 +86,7 @@ public final class FaultyRelay implements AutoCloseable {
 
     /** Closes the open connections. */
     public void disconnect() {
-        sockets.forEach(this::close);
+        proxy.resetAll();
     }
 
     /** Returns the bytes forwarded to the server. */
@@ -107,55 +104,24 @@ public final class FaultyRelay implements AutoCloseable {
         return connections.get();
     }
 
-    private void accept() {
-        while (!listener.isClosed()) {
-            try {
-                Socket client = listener.accept();
-                sockets.add(client);
-                connections.incrementAndGet();
-                start(() -> serve(client));
-            } catch (IOException e) {
-                return;
-            }
-        }
-    }
-
-    private void serve(Socket client) {
-        try (Socket server = new Socket(InetAddress.getLoopbackAddress(), serverPort)) {
-            if (mode != Mode.DOWN) {
-                client.setTcpNoDelay(true);
-                server.setTcpNoDelay(true);
-                start(() -> forward(server, client, downloaded));
-                forward(client, server, uploaded);
-            }
-        } catch (IOException e) {
-            return; // the client sees a closed connection
-        } finally {
-            close(client);
-        }
-    }
-
-    private void forward(Socket from, Socket to, AtomicLong counter) {
-        byte[] buffer = new byte[CHUNK_BYTES];
-        try {
-            InputStream in = from.getInputStream();
-            for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
-                while (mode == Mode.HANGING && !from.isClosed() && !to.isClosed()) {
+    private TcpProxy.Link link(Socket client, AtomicLong counter) {
+        return new TcpProxy.Link() {
+            @Override
+            public void await(int bytes) throws InterruptedException {
+                while (mode == Mode.HANGING && bytes > 0 && !client.isClosed()) {
                     Thread.sleep(PAUSE_MILLIS);
                 }
                 if (mode == Mode.SLOW) {
-                    TimeUnit.NANOSECONDS.sleep(TimeUnit.SECONDS.toNanos(read) / slowBytesPerSecond);
+                    TimeUnit.NANOSECONDS.sleep(TimeUnit.SECONDS.toNanos(bytes) / slowBytesPerSecond);
                 }
-                counter.addAndGet(read);
-                to.getOutputStream().write(buffer, 0, read);
-                count(read);
+                counter.addAndGet(bytes);
             }
-        } catch (IOException | InterruptedException e) {
-            return; // either side closed the connection
-        } finally {
-            close(from);
-            close(to);
-        }
+
+            @Override
+            public void passed(int bytes) {
+                count(bytes);
+            }
+        };
     }
 
     private synchronized void count(int bytes) {
@@ -166,24 +132,9 @@ public final class FaultyRelay implements AutoCloseable {
         }
     }
 
-    private void close(Socket socket) {
-        sockets.remove(socket);
-        try {
-            socket.close();
-        } catch (IOException e) {
-            return; // the connection is already broken
-        }
-    }
-
-    private static void start(Runnable task) {
-        Thread thread = new Thread(task, "faulty-relay");
-        thread.setDaemon(true);
-        thread.start();
-    }
-
     @Override
     public void close() throws IOException {
-        listener.close();
-        set(Mode.DOWN);
+        mode = Mode.DOWN;
+        proxy.close();
     }
 }

@@ -1,5 +1,6 @@
 package io.quorlite.jdbc.internal.conversion;
 
+import io.quorlite.common.internal.Step;
 import io.quorlite.jdbc.session.Condition;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -77,7 +78,8 @@ public final class ConversionRun {
             }
             throw new SQLException(
                     "cannot convert dates until the upgrade to 0.7 is finalized, because release 0.6 would misread them;"
-                            + " upgrade all members, and then call Datastore.finalizeUpgrade() or run: node-agent upgrade finalize",
+                            + " upgrade all members, and then call Datastore.finalizeUpgrade() or run: "
+                            + Step.of("upgrade finalize"),
                     Condition.DATE_CLASS.sqlState(),
                     e);
         }

@@ -1,6 +1,6 @@
 package io.quorlite.jdbc.internal.value;
 
-import io.quorlite.jdbc.session.internal.Utf8;
+import io.quorlite.common.internal.Utf8;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.Reader;

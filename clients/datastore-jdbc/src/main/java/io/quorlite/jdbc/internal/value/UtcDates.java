@@ -1,5 +1,6 @@
 package io.quorlite.jdbc.internal.value;
 
+import io.quorlite.common.internal.Step;
 import java.sql.Time;
 import java.sql.Timestamp;
 import java.time.DateTimeException;
@@ -94,8 +95,8 @@ public final class UtcDates implements DateForm {
     @Override
     public @Nullable Object read(Object stored, Class<?> type, @Nullable TimeZone zone) {
         if (!(stored instanceof String text)) {
-            throw new DateTimeException("this database stores dates as text. To convert a column of numbers, run"
-                    + " 'node-agent sql convert-dates'");
+            throw new DateTimeException("this database stores dates as text. To convert a column of numbers, run" + " '"
+                    + Step.of("sql convert-dates") + "'");
         }
         if (text.isEmpty()) {
             return null;

@@ -1,5 +1,7 @@
 package io.quorlite.node.internal.admin.api;
 
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.members.Release;
 import io.quorlite.node.internal.data.backup.BackupStatus;
 import io.quorlite.node.internal.data.backup.continuous.ContinuousStatus;
@@ -22,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param clusterVersion the version that all members support, such as {@code 0.7}; null if it is unknown
  * @param sqlRoom the usage of the SQL storage quota on the leader, or null if there is no quota
  * @param continuousBackup the state of the continuous backup, or null if it is off
+ * @param steps the commands that {@code degraded} and the members' messages suggest; null if there is none
  */
 public record ClusterStatus(
         String apiVersion,
@@ -43,7 +46,8 @@ public record ClusterStatus(
         @Nullable List<DatabaseSummary> databases,
         @Nullable String clusterVersion,
         @Nullable SqlQuotaUsage sqlRoom,
-        @Nullable ContinuousStatus continuousBackup) {
+        @Nullable ContinuousStatus continuousBackup,
+        @Nullable List<Step> steps) {
     public static final String KIND = "ClusterStatus";
     public static final String NO_LEADER = "No leader";
 
@@ -69,8 +73,10 @@ public record ClusterStatus(
         if (!known.isEmpty() && known.stream().allMatch(member -> isLater(member.version(), version))) {
             all.add(new Warning(
                     "W-UPGRADE",
-                    "all nodes are upgraded, but the cluster version is still " + version
-                            + ". To enable the new features (this cannot be undone): node-agent upgrade finalize"));
+                    Advice.of(
+                            "all nodes are upgraded, but the cluster version is still " + version
+                                    + ". To enable the new features (this cannot be undone): ",
+                            Step.of("upgrade finalize"))));
         }
         return new ClusterStatus(
                 apiVersion,
@@ -92,7 +98,8 @@ public record ClusterStatus(
                 databases,
                 version.toString(),
                 sqlRoom,
-                continuousBackup);
+                continuousBackup,
+                steps);
     }
 
     /** Returns a copy of this status with additional warnings. */
@@ -119,7 +126,8 @@ public record ClusterStatus(
                 databases,
                 clusterVersion,
                 sqlRoom,
-                continuousBackup);
+                continuousBackup,
+                steps);
     }
 
     /** Returns a copy of this status with the state of the continuous backup, which is null if that backup is off. */
@@ -144,7 +152,8 @@ public record ClusterStatus(
                 databases,
                 clusterVersion,
                 sqlRoom,
-                continuous);
+                continuous,
+                steps);
     }
 
     private static boolean isLater(@Nullable String binaryVersion, Release cluster) {
@@ -169,8 +178,10 @@ public record ClusterStatus(
      * A warning that {@code node-agent status} shows.
      *
      * @param code a stable identifier for scripts, starting with {@code W-}
+     * @param steps the commands that the text suggests; null if there is none
      */
-    public record Warning(String code, String text) {
+    public record Warning(
+            String code, String text, @Nullable List<Step> steps) {
         /** The code of the warning that an arbiter's heap size limits how many keys the cluster can store. */
         public static final String ARBITER_HEAP = "W-ARBITER-HEAP";
 
@@ -179,6 +190,14 @@ public record ClusterStatus(
 
         /** The code of the warning that another timeline may have writes which the cluster lacks. */
         public static final String CONTINUOUS_FORK = "W-CONTINUOUS-FORK";
+
+        public Warning(String code, CharSequence text) {
+            this(code, text.toString(), Advice.stepsOf(text));
+        }
+
+        public Advice advice() {
+            return Advice.received(text, steps);
+        }
     }
 
     /** Returns the cluster version. Only the first release reports none. */

@@ -1,5 +1,7 @@
 package io.quorlite.node.internal.admin.api;
 
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.datastore.DatabaseStatus;
 import io.quorlite.datastore.IndexMemory;
 import io.quorlite.datastore.internal.replication.Impairment;
@@ -96,7 +98,7 @@ public record NodeStatus(
      * @param salvage the instructions for a salvage, which depend on how the node is launched
      */
     public record Corruption(List<String> rows, String salvage) {
-        public static final String BY_COMMAND = "node-agent stop; node-agent recover salvage";
+        public static final Advice BY_COMMAND = Advice.of(Step.of("stop"), "; ", Step.of("recover salvage"));
 
         /** Returns the steps for data that no other member can repair, with the least destructive step first. */
         public String advice() {
@@ -106,7 +108,8 @@ public record NodeStatus(
     }
 
     public Corruption corruptionOrUnknown() {
-        return Objects.requireNonNullElse(resources.corruption(), new Corruption(List.of(), Corruption.BY_COMMAND));
+        return Objects.requireNonNullElse(
+                resources.corruption(), new Corruption(List.of(), Corruption.BY_COMMAND.text()));
     }
 
     public String clusterId() {

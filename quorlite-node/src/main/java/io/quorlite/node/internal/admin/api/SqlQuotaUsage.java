@@ -1,6 +1,7 @@
 package io.quorlite.node.internal.admin.api;
 
-import io.quorlite.internal.support.Suggestion;
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.node.internal.admin.api.ClusterStatus.Warning;
 import io.quorlite.node.internal.host.config.Sizes;
 import java.util.ArrayList;
@@ -27,22 +28,24 @@ public record SqlQuotaUsage(long usedBytes, long quotaBytes) {
         if (usage != null && usage.usedBytes >= WARNING_FRACTION * usage.quotaBytes) {
             all.add(new Warning(
                     "W-SQL-QUOTA",
-                    "SQL databases use " + Sizes.format(usage.usedBytes) + " of their quota of "
-                            + Sizes.format(usage.quotaBytes)
-                            + ". At the quota, only writes that free space are accepted. Delete rows and run VACUUM, or"
-                            + " raise the quota: "
-                            + Suggestion.on("each node", "config set storage.sqlQuotaBytes=SIZE")));
+                    Advice.of(
+                            "SQL databases use " + Sizes.format(usage.usedBytes) + " of their quota of "
+                                    + Sizes.format(usage.quotaBytes)
+                                    + ". At the quota, only writes that free space are accepted. Delete rows and run VACUUM, or"
+                                    + " raise the quota: ",
+                            Step.on("each node", "config set", "storage.sqlQuotaBytes=SIZE"))));
         }
         if (members.stream().map(SqlQuotaUsage::quota).distinct().count() > 1) {
             all.add(new Warning(
                     "W-SQL-QUOTAS",
-                    "nodes have different SQL quotas, and the leader's quota applies: "
-                            + members.stream()
-                                    .map(member -> member.name() + " " + formatQuota(quota(member)))
-                                    .sorted()
-                                    .collect(Collectors.joining(", "))
-                            + ". Set the same quota: "
-                            + Suggestion.on("each node", "config set storage.sqlQuotaBytes=SIZE")));
+                    Advice.of(
+                            "nodes have different SQL quotas, and the leader's quota applies: "
+                                    + members.stream()
+                                            .map(member -> member.name() + " " + formatQuota(quota(member)))
+                                            .sorted()
+                                            .collect(Collectors.joining(", "))
+                                    + ". Set the same quota: ",
+                            Step.on("each node", "config set", "storage.sqlQuotaBytes=SIZE"))));
         }
         return all;
     }

@@ -1,5 +1,7 @@
 package io.quorlite.node.internal.admin.client;
 
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.node.internal.admin.api.ClusterStatus;
 import io.quorlite.node.internal.admin.api.NodeStatus;
@@ -9,7 +11,7 @@ import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.host.config.NodeLauncher;
 import io.quorlite.node.internal.host.config.StartNotice;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.http.AdminResponse;
 import io.quorlite.node.internal.support.http.Connections;
 import io.quorlite.node.internal.support.http.IncomingResponse;
@@ -223,7 +225,7 @@ public final class AdminClient {
     private AdminResponse remote(Endpoint.Remote remote, Duration timeout, Exchange exchange) throws IOException {
         if (tls == null) {
             throw new AgentException(
-                    ExitCode.IDENTITY, remote + " requires a client certificate: pass --cacert, --cert and --key");
+                    ErrorKind.IDENTITY, remote + " requires a client certificate: pass --cacert, --cert and --key");
         }
         int millis = Math.toIntExact(Math.min(timeout.toMillis(), Integer.MAX_VALUE));
         try (SSLSocket socket = Connections.open(tls, remote.address(), Math.min(CONNECT_MILLIS, millis), millis)) {
@@ -236,11 +238,11 @@ public final class AdminClient {
 
     private AgentException timedOut(Duration timeout) {
         return new AgentException(
-                ExitCode.TIMEOUT,
+                ErrorKind.TIMEOUT,
                 "TIMEOUT",
                 "No response from " + endpoint + " within " + timeout.toMillis() / 1000.0
                         + " s. The outcome is unknown: the request may have taken effect, or may still do so.",
-                "Check the current state: node-agent status");
+                Advice.of("Check the current state: ", Step.of("status")));
     }
 
     /**
@@ -256,11 +258,11 @@ public final class AdminClient {
             return unreachable(cause, timeout);
         }
         return new AgentException(
-                ExitCode.TIMEOUT,
+                ErrorKind.TIMEOUT,
                 NO_ANSWER,
                 "The connection to " + endpoint + " closed before a response arrived: " + Connections.reason(cause)
                         + ". The outcome is unknown: the request may have taken effect, or may still do so.",
-                "Check the current state: node-agent status");
+                Advice.of("Check the current state: ", Step.of("status")));
     }
 
     private static boolean isReadTimeout(IOException e) {
@@ -291,7 +293,7 @@ public final class AdminClient {
         }
         boolean identity = e instanceof SSLException;
         return new AgentException(
-                identity ? ExitCode.IDENTITY : ExitCode.UNREACHABLE,
+                identity ? ErrorKind.IDENTITY : ErrorKind.UNREACHABLE,
                 identity ? "TLS" : "UNREACHABLE",
                 endpoint + " is not reachable: " + Connections.reason(e),
                 e instanceof EOFException ? ADDRESS : "");
@@ -308,7 +310,7 @@ public final class AdminClient {
 
     private AgentException notAnAdminApi(String response) {
         return new AgentException(
-                ExitCode.UNREACHABLE,
+                ErrorKind.UNREACHABLE,
                 "NO_ADMIN_API",
                 "The server at " + endpoint + " is not a node agent's admin API: it responded with " + response + ".",
                 ADDRESS);
@@ -318,17 +320,18 @@ public final class AdminClient {
         String waiting = folder == null ? null : StartNotice.read(folder).orElse(null);
         if (waiting != null) { // scripts know this state by the same codes
             return new AgentException(
-                    ExitCode.UNREACHABLE,
+                    ErrorKind.UNREACHABLE,
                     "NOT_RUNNING",
                     "The node is starting: " + waiting + ".",
                     "Its log has the details.");
         }
         String start = folder == null ? null : NodeLauncher.otherStart(folder);
         return new AgentException(
-                ExitCode.UNREACHABLE,
+                ErrorKind.UNREACHABLE,
                 "NOT_RUNNING",
                 "The node agent is not running on this host: " + why + ".",
-                (start == null ? "Start it with: node-agent start" : start)
-                        + "; or select another node with --data-dir or --endpoint");
+                Advice.of(
+                        start == null ? Advice.of("Start it with: ", Step.of("start")) : start,
+                        "; or select another node with --data-dir or --endpoint"));
     }
 }

@@ -1,7 +1,7 @@
 package io.quorlite.node.internal.admin.client;
 
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.replication.PeerAddress;
 import java.nio.file.Path;
 import java.util.Locale;
@@ -38,11 +38,11 @@ public sealed interface Endpoint {
                 return new Remote(
                         PeerAddress.parse(text.substring("https://".length()).replaceAll("/$", "")));
             } catch (IllegalArgumentException e) {
-                throw new AgentException(ExitCode.USAGE, "--endpoint: " + e.getMessage());
+                throw new AgentException(ErrorKind.USAGE, "--endpoint: " + e.getMessage());
             }
         }
         throw new AgentException(
-                ExitCode.USAGE,
+                ErrorKind.USAGE,
                 "--endpoint: '" + text
                         + "' must have the form unix:///path/admin.sock or https://host:2382; plain HTTP is not supported");
     }

@@ -1,23 +1,28 @@
 package io.quorlite.node.internal.admin.client;
 
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 
 /**
- * Explains errors from nodes of an older version. During an upgrade, such a node rejects a newer route as an unknown
- * path, which does not tell the operator what to do. Does no I/O.
+ * Gives codes to the errors of a node of the previous release, which sends some of them only as text. No other class
+ * reads the message of a node's error. Does no I/O.
  */
 final class OlderNode {
     private OlderNode() {}
 
     /**
-     * Replaces a node's "unknown route" error with one that says that the node runs an older version. Returns any other
-     * error unchanged.
+     * Replaces a node's "unknown route" error with one that says that the node runs an older version. Returns an error
+     * that has a code of its own unchanged.
      *
      * @param error the error that the node returned
      * @param target the requested path, which is a valid route in this version
      */
     static AgentException explained(AgentException error, String target, Endpoint endpoint) {
+        if ("Only a member can rejoin, with its own certificate.".equals(error.getMessage())) {
+            return new AgentException(error.kind(), "NOT_A_MEMBER", error.message(), "");
+        }
         String path = target.replaceFirst("\\?.*", "");
         boolean unknown = error.code().equals("METHOD") || ("there is no " + path).equals(error.getMessage());
         if (!unknown) {
@@ -25,10 +30,12 @@ final class OlderNode {
         }
         boolean here = endpoint instanceof Endpoint.Local;
         return new AgentException(
-                ExitCode.VERSION_SKEW,
+                ErrorKind.VERSION_SKEW,
                 "OLDER_NODE",
                 "The node " + (here ? "on this host" : "at " + endpoint)
                         + " runs an older version that does not support this operation.",
-                here ? "Restart the node with this version: node-agent restart" : "Upgrade that node first.");
+                here
+                        ? Advice.of("Restart the node with this version: ", Step.of("restart"))
+                        : "Upgrade that node first.");
     }
 }

@@ -1,5 +1,7 @@
 package io.quorlite.node.internal.admin.routes;
 
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.etcd.internal.host.ProbeReply;
 import io.quorlite.etcd.internal.host.RunningServer;
 import io.quorlite.node.internal.admin.api.MemberStatus;
@@ -15,7 +17,8 @@ import io.quorlite.node.internal.cluster.join.JoinRequest;
 import io.quorlite.node.internal.cluster.pki.CaRotation;
 import io.quorlite.node.internal.cluster.pki.NodeSecurity;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -140,13 +143,15 @@ public final class AdminRoutes {
 
     private static Object notSecured() {
         throw new AgentException(
-                ExitCode.USAGE,
+                ErrorKind.USAGE,
                 "PLAIN_TEXT",
                 "This node was started without TLS, so it has no join tokens or certificates and other"
                         + " nodes cannot join it.",
-                "Stop the node and convert it into the first node of a cluster, keeping its data:"
-                        + " node-agent init --data-dir DIR\n"
-                        + "If the node runs as the etcd command, its launcher issues the certificates; add members with etcdctl member add.");
+                Advice.of(
+                        "Stop the node and convert it into the first node of a cluster, keeping its data:" + " ",
+                        Step.of("init").in(Path.of("DIR")),
+                        "\n"
+                                + "If the node runs as the etcd command, its launcher issues the certificates; add members with etcdctl member add."));
     }
 
     public record MemberList(List<MemberStatus> members) {}

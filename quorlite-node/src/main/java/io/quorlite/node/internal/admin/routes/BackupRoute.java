@@ -1,5 +1,7 @@
 package io.quorlite.node.internal.admin.routes;
 
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.datastore.ReadLevel;
 import io.quorlite.datastore.internal.MemberStore;
@@ -8,8 +10,8 @@ import io.quorlite.node.internal.admin.server.AdminReply;
 import io.quorlite.node.internal.admin.server.AdminRequest;
 import io.quorlite.node.internal.admin.server.Routes;
 import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.error.ErrorTranslator;
-import io.quorlite.node.internal.support.error.ExitCode;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.channels.FileChannel;
@@ -94,10 +96,13 @@ public final class BackupRoute {
     public void requirePlaintextAccepted(AdminRequest request) {
         if (encrypts.getAsBoolean() && !request.flag(PLAINTEXT)) {
             throw new AgentException(
-                    ExitCode.REFUSED_UNSAFE,
+                    ErrorKind.REFUSED_UNSAFE,
                     ENCRYPTION_REQUIRED,
                     "Refused: the node has backup.passphraseFile, but this copy would not be encrypted.",
-                    "For an encrypted backup: node-agent backup create. For a plain copy, add the parameter plaintext=true.");
+                    Advice.of(
+                            "For an encrypted backup: ",
+                            Step.of("backup create"),
+                            ". For a plain copy, add the parameter plaintext=true."));
         }
     }
 
@@ -107,10 +112,11 @@ public final class BackupRoute {
             var unused = store.checkLinearizable().join();
         } catch (CompletionException e) {
             throw new AgentException(
-                    ExitCode.NO_LEADER,
+                    ErrorKind.NO_LEADER,
                     "MAY_LACK_WRITES",
-                    "Cannot create the backup, because this node may lack acknowledged writes: "
-                            + ErrorTranslator.describe(Futures.unwrap(e)),
+                    Advice.of(
+                            "Cannot create the backup, because this node may lack acknowledged writes: ",
+                            ErrorTranslator.advice(Futures.unwrap(e))),
                     "Use a node that has a quorum. To back up this node's local data anyway, add --stale.");
         }
     }
@@ -128,14 +134,14 @@ public final class BackupRoute {
         } catch (DatastoreException e) {
             if (e.kind() == DatastoreException.Kind.OVERLOADED) {
                 throw new AgentException(
-                        ExitCode.CONFLICT, "BACKUP_UNDER_WAY", "Cannot create the backup: " + e.getMessage(), "");
+                        ErrorKind.CONFLICT, "BACKUP_UNDER_WAY", "Cannot create the backup: " + e.getMessage(), "");
             }
             if (e.kind() == DatastoreException.Kind.KEY_NOT_FOUND) {
                 throw new AgentException(
-                        ExitCode.USAGE,
+                        ErrorKind.USAGE,
                         "NO_DATABASE",
                         "Cannot create the backup: " + e.getMessage() + ".",
-                        "List the databases: node-agent sql list");
+                        Advice.of("List the databases: ", Step.of("sql list")));
             }
             throw e;
         }

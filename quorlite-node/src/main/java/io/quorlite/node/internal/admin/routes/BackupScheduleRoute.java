@@ -6,7 +6,7 @@ import io.quorlite.node.internal.data.backup.BackupSettings;
 import io.quorlite.node.internal.data.backup.BackupStatus;
 import io.quorlite.node.internal.data.backup.ClusterSchedule;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.records.DatastoreWaits;
 import io.quorlite.system.SystemTxn;
 import java.time.Duration;
@@ -72,7 +72,7 @@ public final class BackupScheduleRoute {
         int keep = change.keep() == null ? known.keep() : change.keep();
         if (keep < 1 || keep > BackupSettings.KEEP_MAX) {
             throw new AgentException(
-                    ExitCode.USAGE,
+                    ErrorKind.USAGE,
                     "the number of backups to keep must be between 1 and " + BackupSettings.KEEP_MAX + ", not " + keep);
         }
         ClusterSchedule next = new ClusterSchedule(change.on() == null ? known.on() : change.on(), everyMillis, keep);
@@ -85,7 +85,7 @@ public final class BackupScheduleRoute {
         Duration every = Duration.ofSeconds(Math.min(Math.max(0, seconds), Integer.MAX_VALUE));
         if (!BackupSettings.isInterval(every)) {
             throw new AgentException(
-                    ExitCode.USAGE, "the backup interval must be between 5 s and 366 d, not " + seconds + " s");
+                    ErrorKind.USAGE, "the backup interval must be between 5 s and 366 d, not " + seconds + " s");
         }
         return every.toMillis();
     }

@@ -1,5 +1,7 @@
 package io.quorlite.node.internal.admin.routes;
 
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.datastore.internal.QuorumGuard;
 import io.quorlite.node.internal.admin.api.NodeRecord;
 import io.quorlite.node.internal.admin.client.AdminClient;
@@ -13,7 +15,7 @@ import io.quorlite.node.internal.cluster.pki.NodeSecurity;
 import io.quorlite.node.internal.cluster.pki.Revocations;
 import io.quorlite.node.internal.cluster.pki.SpkiPin;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.records.DatastoreWaits;
 import io.quorlite.replication.Member;
 import io.quorlite.system.SystemTxn;
@@ -186,7 +188,7 @@ public final class CertificateOperations {
                     null, node.store().status().clusterId(), seconds == null ? KEEP_OLD : Duration.ofSeconds(seconds));
         } catch (IllegalStateException e) {
             throw new AgentException(
-                    ExitCode.CONFLICT, "ROTATION", e.getMessage() + ".", "See: node-agent certs status");
+                    ErrorKind.CONFLICT, "ROTATION", e.getMessage() + ".", Advice.of("See: ", Step.of("certs status")));
         }
         return status();
     }
@@ -196,7 +198,7 @@ public final class CertificateOperations {
             rotation.undo();
         } catch (IllegalStateException e) {
             throw new AgentException(
-                    ExitCode.CONFLICT, "ROTATION", e.getMessage() + ".", "See: node-agent certs status");
+                    ErrorKind.CONFLICT, "ROTATION", e.getMessage() + ".", Advice.of("See: ", Step.of("certs status")));
         }
         return status();
     }
@@ -252,11 +254,14 @@ public final class CertificateOperations {
                 member.get().id() == node.store().status().replication().memberId();
         if (itself && request.forwardedFor().isEmpty()) {
             throw new AgentException(
-                    ExitCode.REFUSED_UNSAFE,
+                    ErrorKind.REFUSED_UNSAFE,
                     "OWN_CERTIFICATE",
-                    "Refused: " + name
-                            + " cannot revoke its own certificate, because it would lose access to the cluster. Run the"
-                            + " command on another node, or remove this node: node-agent leave.",
+                    Advice.of(
+                            "Refused: " + name
+                                    + " cannot revoke its own certificate, because it would lose access to the cluster. Run the"
+                                    + " command on another node, or remove this node: ",
+                            Step.of("leave"),
+                            "."),
                     "");
         }
         try {
@@ -282,7 +287,10 @@ public final class CertificateOperations {
         String name = request.parameter("name");
         Member member = MemberOperations.named(node.members().all(), name)
                 .orElseThrow(() -> new AgentException(
-                        ExitCode.CONFLICT, "CHANGED", name + " was removed from the cluster during this request.", ""));
+                        ErrorKind.CONFLICT,
+                        "CHANGED",
+                        name + " was removed from the cluster during this request.",
+                        ""));
         guard.require(QuorumGuard.Action.SHUT_OUT, member, request.flag("force"));
         if (member.id() == node.store().status().replication().memberId()) {
             return leader.transferAndForward(request);
@@ -321,12 +329,12 @@ public final class CertificateOperations {
         }
         if (matches.size() > 1) {
             throw new AgentException(
-                    ExitCode.USAGE, "Several serial numbers start with " + prefix + "; give the whole number.");
+                    ErrorKind.USAGE, "Several serial numbers start with " + prefix + "; give the whole number.");
         }
         IssuedCertificate certificate = matches.get(0);
         if (certificate.memberId() != null) {
             throw new AgentException(
-                    ExitCode.USAGE,
+                    ErrorKind.USAGE,
                     "The certificate " + prefix + " belongs to the node " + certificate.name()
                             + ", which can only be revoked as a whole, by its name.");
         }
@@ -341,7 +349,7 @@ public final class CertificateOperations {
                 .distinct()
                 .collect(Collectors.joining(", "));
         return new AgentException(
-                ExitCode.USAGE,
+                ErrorKind.USAGE,
                 "NOT_FOUND",
                 "No node, client or admin named '" + name + "' has a certificate. Certificate holders: " + holders,
                 "");

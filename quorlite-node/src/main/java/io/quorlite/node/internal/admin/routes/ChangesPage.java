@@ -4,8 +4,8 @@ import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyValue;
 import io.quorlite.node.internal.admin.api.KeyPage;
 import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.error.ErrorTranslator;
-import io.quorlite.node.internal.support.error.ExitCode;
 import io.quorlite.watch.WatchEvent;
 import io.quorlite.watch.WatchMessage;
 import io.quorlite.watch.WatchSink;
@@ -72,7 +72,7 @@ final class ChangesPage implements WatchSink {
     /** Returns the admin API's error for a watch that needs the compacted revision {@code next}. */
     static AgentException error(WatchMessage.Compacted compacted, long next) {
         return new AgentException(
-                ExitCode.USAGE,
+                ErrorKind.USAGE,
                 "COMPACTED",
                 "Revision " + next + " has been compacted; changes are available after revision "
                         + compacted.compactRevision() + ".",
@@ -80,7 +80,7 @@ final class ChangesPage implements WatchSink {
     }
 
     static AgentException error(WatchMessage.Rejected rejected) {
-        return new AgentException(ExitCode.USAGE, "WATCH", "Cannot create the watch: " + rejected.reason(), "");
+        return new AgentException(ErrorKind.USAGE, "WATCH", "Cannot create the watch: " + rejected.reason(), "");
     }
 
     /**

@@ -6,7 +6,7 @@ import io.quorlite.node.internal.cluster.settings.SharedSettings;
 import io.quorlite.node.internal.data.backup.continuous.ContinuousBackup;
 import io.quorlite.node.internal.host.config.SettingKey;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -41,7 +41,7 @@ public final class ContinuousBackupRoutes {
             keys.add(SettingKey.ofPath(String.valueOf(path))
                     .filter(SharedSettings.KEYS::contains)
                     .orElseThrow(() ->
-                            new AgentException(ExitCode.USAGE, "'" + path + "' is not a setting of the cluster")));
+                            new AgentException(ErrorKind.USAGE, "'" + path + "' is not a setting of the cluster")));
         }
         return keys;
     }

@@ -7,7 +7,7 @@ import io.quorlite.node.internal.admin.server.AdminReply;
 import io.quorlite.node.internal.admin.server.AdminRequest;
 import io.quorlite.node.internal.admin.server.Routes;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.records.DatastoreWaits;
 import java.io.IOException;
 import java.util.List;
@@ -75,16 +75,16 @@ public final class DatabaseRoutes {
             String message = "Cannot export database " + name + ": " + e.getMessage();
             throw switch (e.kind()) {
                 case KEY_NOT_FOUND -> missing(databases, name);
-                case OVERLOADED -> new AgentException(ExitCode.CONFLICT, "EXPORT_UNDER_WAY", message, "");
+                case OVERLOADED -> new AgentException(ErrorKind.CONFLICT, "EXPORT_UNDER_WAY", message, "");
                 case NO_LEADER ->
                     new AgentException(
-                            ExitCode.NO_LEADER,
+                            ErrorKind.NO_LEADER,
                             "MAY_LACK_WRITES",
                             message,
                             "Use --stale to export this node's local data, which may lack recent writes.");
                 case CORRUPT ->
                     new AgentException(
-                            ExitCode.CORRUPTION,
+                            ErrorKind.CORRUPTION,
                             "LACKS_WRITES",
                             message,
                             "If no other node has more complete data, use --stale to export this node's local data.");
@@ -96,7 +96,7 @@ public final class DatabaseRoutes {
     static AgentException missing(MemberDatabases databases, String name) {
         List<String> names = databases.names();
         return new AgentException(
-                ExitCode.USAGE,
+                ErrorKind.USAGE,
                 "NO_DATABASE",
                 "Database " + name + " does not exist.",
                 names.isEmpty()

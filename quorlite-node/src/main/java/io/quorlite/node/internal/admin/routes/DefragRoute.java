@@ -1,16 +1,17 @@
 package io.quorlite.node.internal.admin.routes;
 
 import com.google.gson.JsonObject;
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.datastore.DefragmentResult;
-import io.quorlite.internal.support.Suggestion;
 import io.quorlite.node.internal.admin.api.NodeRecord;
 import io.quorlite.node.internal.admin.client.AdminClient;
 import io.quorlite.node.internal.admin.server.AdminReply;
 import io.quorlite.node.internal.admin.server.AdminRequest;
 import io.quorlite.node.internal.admin.status.LocalNode;
 import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.error.ErrorTranslator;
-import io.quorlite.node.internal.support.error.ExitCode;
 import io.quorlite.node.internal.support.http.AdminResponse;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.ReplicationStatus;
@@ -109,7 +110,7 @@ public final class DefragRoute {
     }
 
     private static AgentException malformed(String text) {
-        return new AgentException(ExitCode.USAGE, "MALFORMED", text, "");
+        return new AgentException(ErrorKind.USAGE, "MALFORMED", text, "");
     }
 
     private Object forward(AdminRequest request, long self, Member member, Duration timeout) {
@@ -118,20 +119,20 @@ public final class DefragRoute {
                 return peers.defragment(member, timeout.toSeconds(), timeout.plus(GRACE));
             } catch (IOException e) {
                 throw new AgentException(
-                        ExitCode.UNREACHABLE,
+                        ErrorKind.UNREACHABLE,
                         "MEMBER_UNKNOWN",
                         "Cannot defragment " + member.name() + " at " + member.peerAddress() + ": "
                                 + ErrorTranslator.describe(e),
-                        "Run the command on that node's host: " + Suggestion.on(member.name(), "defrag"));
+                        Advice.of("Run the command on that node's host: ", Step.on(member.name(), "defrag")));
             }
         }
         AdminClient other = node.client(member.id())
                 .orElseThrow(() -> new AgentException(
-                        ExitCode.UNREACHABLE,
+                        ErrorKind.UNREACHABLE,
                         "MEMBER_UNKNOWN",
                         "Cannot forward the request to " + member.name()
                                 + ": it has not published an admin API address.",
-                        "Run the command on that node's host: " + Suggestion.on(member.name(), "defrag")));
+                        Advice.of("Run the command on that node's host: ", Step.on(member.name(), "defrag"))));
         String forwardedFor = NodeRecord.hex(self) + " " + request.caller().address();
         AdminResponse reply = other.exchange(
                 request.method(), request.target(), request.body(), forwardedFor.strip(), timeout.plus(GRACE));
@@ -150,7 +151,7 @@ public final class DefragRoute {
             return new DefragResult(node.name(), result.bytesBefore(), result.bytesAfter(), result.complete());
         } catch (TimeoutException e) {
             throw new AgentException(
-                    ExitCode.TIMEOUT,
+                    ErrorKind.TIMEOUT,
                     "TIMEOUT",
                     "Defragmentation of " + node.name() + " did not finish within " + timeout.toSeconds()
                             + " s and is still running.",

@@ -17,7 +17,7 @@ import io.quorlite.node.internal.admin.api.EventsStep;
 import io.quorlite.node.internal.admin.routes.StoredEvents.Found;
 import io.quorlite.node.internal.admin.server.AdminRequest;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.records.DatastoreWaits;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -70,7 +70,7 @@ public final class EventsCleanup {
             if (!FIELDS.contains(field)) {
                 // an unknown field could be a misspelled dryRun, and ignoring it would delete events
                 throw new AgentException(
-                        ExitCode.USAGE,
+                        ErrorKind.USAGE,
                         "MALFORMED",
                         "Unknown field '" + field + "' in the request; no events were deleted. Valid fields: "
                                 + String.join(", ", FIELDS.stream().sorted().toList()) + ".",
@@ -193,7 +193,7 @@ public final class EventsCleanup {
             return DatastoreWaits.awaitResult(store.txn(txn, ReadLevel.LINEARIZABLE), "deleting events");
         } catch (AgentException e) {
             throw new AgentException(
-                    e.exitCode(),
+                    e.kind(),
                     e.code(),
                     e.getMessage() + " This request deleted " + before + " events before the failure.",
                     "Run the command again to delete the remaining events.");

@@ -1,7 +1,7 @@
 package io.quorlite.node.internal.admin.routes;
 
+import io.quorlite.common.internal.Pem;
 import io.quorlite.internal.support.Loggers;
-import io.quorlite.jdbc.session.internal.Pem;
 import io.quorlite.node.internal.admin.api.NodeRecord;
 import io.quorlite.node.internal.admin.server.AdminRequest;
 import io.quorlite.node.internal.admin.status.LocalNode;
@@ -11,7 +11,7 @@ import io.quorlite.node.internal.cluster.pki.ExternalIssuer;
 import io.quorlite.node.internal.cluster.pki.LeafIdentity;
 import io.quorlite.node.internal.cluster.pki.PkiDirectory;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.IOException;
 import java.security.PublicKey;
 import java.security.cert.CertificateException;
@@ -98,7 +98,7 @@ public final class IssueRoute {
                         || NodeRecord.hex(member.id()).equals(name));
         if (taken && body.replaces() == null) {
             throw new AgentException(
-                    ExitCode.CONFLICT,
+                    ErrorKind.CONFLICT,
                     "NAME",
                     "'" + name + "' is the name of a node, so revoking the certificate by name would revoke that node.",
                     "Choose another name.");
@@ -141,7 +141,7 @@ public final class IssueRoute {
     }
 
     private static AgentException malformed(String problem) {
-        return new AgentException(ExitCode.USAGE, "BAD_REQUEST", "Cannot issue the certificate: " + problem + ".", "");
+        return new AgentException(ErrorKind.USAGE, "BAD_REQUEST", "Cannot issue the certificate: " + problem + ".", "");
     }
 
     private static List<String> warnings(ExternalIssuer.Result issued) {
@@ -151,7 +151,7 @@ public final class IssueRoute {
         }
         if (issued.fromLeavingCa()) {
             warnings.add("the certificate is from the old CA, because not all nodes trust the new one yet; renew it"
-                    + " before the CA rotation ends. See: node-agent certs status");
+                    + " before the CA rotation ends");
         }
         return warnings;
     }

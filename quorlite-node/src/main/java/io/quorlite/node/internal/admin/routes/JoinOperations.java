@@ -19,7 +19,7 @@ import io.quorlite.node.internal.cluster.join.TokenRecord;
 import io.quorlite.node.internal.cluster.token.JoinToken;
 import io.quorlite.node.internal.cluster.token.TokenId;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.records.DatastoreWaits;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.PeerAddress;
@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The admin operations that manage join tokens and admit joining nodes, in a cluster with TLS. The methods block. */
 public final class JoinOperations {
-    /** The error by which a rejoining node recognizes its removal. Release 0.6 gives it no code of its own. */
-    public static final String NOT_A_MEMBER = "Only a member can rejoin, with its own certificate.";
+    /** The error code by which a rejoining node recognizes its removal. */
+    public static final String NOT_A_MEMBER = "NOT_A_MEMBER";
 
     private static final Duration REJOIN_TTL = Duration.ofDays(1);
 
@@ -88,13 +88,14 @@ public final class JoinOperations {
         Member old = node.store().members().stream()
                 .filter(member -> member.id() == request.caller().keptBy())
                 .findFirst()
-                .orElseThrow(() -> new AgentException(ExitCode.CONFLICT, NOT_A_MEMBER));
+                .orElseThrow(() -> new AgentException(
+                        ErrorKind.CONFLICT, NOT_A_MEMBER, "Only a member can rejoin, with its own certificate.", ""));
         if (old.id() == ownId
                 || node.members()
                         .statusOf(old.id(), NodeStatus.KIND)
                         .handle((status, failure) -> failure == null)
                         .join()) {
-            throw new AgentException(ExitCode.CONFLICT, old.name() + " is still running, so it cannot be replaced.");
+            throw new AgentException(ErrorKind.CONFLICT, old.name() + " is still running, so it cannot be replaced.");
         }
         if (request.flag("removeOnly")) {
             if (!remove(old)) {
@@ -130,7 +131,7 @@ public final class JoinOperations {
 
     private static AgentException neededForQuorum(Member old) {
         return new AgentException(
-                ExitCode.REFUSED_UNSAFE, "Removing " + old.name() + " would leave too few reachable voters.");
+                ErrorKind.REFUSED_UNSAFE, "Removing " + old.name() + " would leave too few reachable voters.");
     }
 
     private static TokenReply reply(JoinToken token, Duration ttl, int uses) {
@@ -159,13 +160,13 @@ public final class JoinOperations {
         }
         if (word.equalsIgnoreCase("arbiter")) {
             throw new AgentException(
-                    ExitCode.USAGE,
+                    ErrorKind.USAGE,
                     "an arbiter needs no special token: omit --role here, and add --role arbiter to the join command");
         }
         try {
             return Role.valueOf(word.toUpperCase(Locale.ROOT));
         } catch (IllegalArgumentException e) {
-            throw new AgentException(ExitCode.USAGE, "the role must be auto, voter, standby or spare, not " + word);
+            throw new AgentException(ErrorKind.USAGE, "the role must be auto, voter, standby or spare, not " + word);
         }
     }
 
@@ -200,7 +201,7 @@ public final class JoinOperations {
             id = TokenId.parse(request.parameter("id"));
         } catch (IllegalArgumentException e) {
             throw new AgentException(
-                    ExitCode.USAGE, "'" + request.parameter("id") + "' is not a valid token ID (example: k3x9q2)");
+                    ErrorKind.USAGE, "'" + request.parameter("id") + "' is not a valid token ID (example: k3x9q2)");
         }
         return shown(admissions.tokens().revoke(id));
     }

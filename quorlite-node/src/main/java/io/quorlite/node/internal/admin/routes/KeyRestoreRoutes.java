@@ -19,7 +19,7 @@ import io.quorlite.node.internal.admin.api.KeyWrite;
 import io.quorlite.node.internal.admin.server.AdminRequest;
 import io.quorlite.node.internal.admin.server.Routes;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.http.Json;
 import io.quorlite.node.internal.support.http.KeyText;
 import io.quorlite.node.internal.support.records.DatastoreWaits;
@@ -292,6 +292,6 @@ public final class KeyRestoreRoutes {
     }
 
     private static AgentException malformed(String problem) {
-        return new AgentException(ExitCode.USAGE, "MALFORMED", "The request was rejected: " + problem + ".", "");
+        return new AgentException(ErrorKind.USAGE, "MALFORMED", "The request was rejected: " + problem + ".", "");
     }
 }

@@ -12,7 +12,7 @@ import io.quorlite.mvcc.RowView;
 import io.quorlite.node.internal.admin.server.AdminRequest;
 import io.quorlite.node.internal.admin.server.Routes;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.http.KeyText;
 import io.quorlite.node.internal.support.kubernetes.KubernetesObject;
 import io.quorlite.node.internal.support.records.DatastoreWaits;
@@ -113,7 +113,7 @@ public final class KeyRoutes {
     private Object list(AdminRequest request) throws InterruptedException {
         long limit = Math.min(PAGE_KEYS_MAX, number(request, "limit", PAGE_KEYS_MAX));
         if (limit < 1) { // the store would treat a limit below 1 as no limit
-            throw new AgentException(ExitCode.USAGE, "MALFORMED", "limit must be at least 1, not " + limit, "");
+            throw new AgentException(ErrorKind.USAGE, "MALFORMED", "limit must be at least 1, not " + limit, "");
         }
         long requestedRevision = number(request, "revision", 0);
         return read(request, limit, () -> new RangeSink<Page>() {
@@ -161,7 +161,7 @@ public final class KeyRoutes {
         Op.Range range = Op.Range.of(KeyRange.single(key), number(request, "revision", 0), 1);
         RangeResult result = DatastoreWaits.awaitResult(store.range(range, ReadLevel.LINEARIZABLE), "reading the key");
         if (result.kvs().isEmpty()) {
-            throw new AgentException(ExitCode.USAGE, "NO_KEY", "Key '" + KeyText.of(key) + "' does not exist.", "");
+            throw new AgentException(ErrorKind.USAGE, "NO_KEY", "Key '" + KeyText.of(key) + "' does not exist.", "");
         }
         KeyValue found = result.kvs().get(0);
         return new Value(
@@ -193,7 +193,7 @@ public final class KeyRoutes {
         try {
             return text.isEmpty() ? otherwise : Long.parseLong(text);
         } catch (NumberFormatException e) {
-            throw new AgentException(ExitCode.USAGE, "MALFORMED", name + ": '" + text + "' is not an integer", "");
+            throw new AgentException(ErrorKind.USAGE, "MALFORMED", name + ": '" + text + "' is not an integer", "");
         }
     }
 }

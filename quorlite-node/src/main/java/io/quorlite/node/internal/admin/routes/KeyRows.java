@@ -12,7 +12,7 @@ import io.quorlite.node.internal.admin.server.AdminReply;
 import io.quorlite.node.internal.admin.server.AdminRequest;
 import io.quorlite.node.internal.admin.server.Routes;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.records.DatastoreWaits;
 import io.quorlite.watch.WatchRequest;
 import io.quorlite.watch.WatchStream;
@@ -63,7 +63,7 @@ public final class KeyRows {
         if (!permit.tryAcquire(PERMIT_WAIT_SECONDS_MAX, TimeUnit.SECONDS)) {
             // the wait is limited because each waiting request occupies an admin API thread
             throw new AgentException(
-                    ExitCode.UNREACHABLE, "BUSY", "This node is busy exporting keys to other clients.", "Try again.");
+                    ErrorKind.UNREACHABLE, "BUSY", "This node is busy exporting keys to other clients.", "Try again.");
         }
         Throttle throttle;
         Bytes page;
@@ -119,7 +119,7 @@ public final class KeyRows {
             long newest = DatastoreWaits.awaitResult(store.checkLinearizable(), "reading the current revision");
             if (revision > newest) {
                 throw new AgentException(
-                        ExitCode.USAGE,
+                        ErrorKind.USAGE,
                         "FUTURE_REVISION",
                         "Revision " + revision + " is a future revision; the current revision is " + newest + ".",
                         "");

@@ -1,5 +1,7 @@
 package io.quorlite.node.internal.admin.routes;
 
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.datastore.internal.MembershipRequests;
 import io.quorlite.node.internal.admin.api.NodeRecord;
 import io.quorlite.node.internal.admin.client.AdminClient;
@@ -8,7 +10,7 @@ import io.quorlite.node.internal.admin.server.AdminRequest;
 import io.quorlite.node.internal.admin.server.Routes;
 import io.quorlite.node.internal.admin.status.LocalNode;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.http.AdminResponse;
 import io.quorlite.node.internal.support.records.DatastoreWaits;
 import io.quorlite.replication.ReplicationStatus;
@@ -66,7 +68,7 @@ final class LeaderRoute {
                 } catch (AgentException e) {
                     // Without a leader nothing was done, so a retry is safe. Only the node that first received the
                     // request retries.
-                    boolean retry = e.exitCode() == ExitCode.NO_LEADER
+                    boolean retry = e.kind() == ErrorKind.NO_LEADER
                             && request.forwardedFor().isEmpty()
                             && System.nanoTime() < deadlineNanos;
                     if (!retry) {
@@ -91,10 +93,10 @@ final class LeaderRoute {
             }
             if (System.nanoTime() > deadlineNanos) {
                 throw new AgentException(
-                        ExitCode.NO_LEADER,
+                        ErrorKind.NO_LEADER,
                         "NO_LEADER",
                         "No leader: the cluster cannot accept changes until a leader is elected.",
-                        "See: node-agent status");
+                        Advice.of("See: ", Step.of("status")));
             }
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }
@@ -107,7 +109,7 @@ final class LeaderRoute {
     private AdminReply forward(AdminRequest request, ReplicationStatus status) {
         if (!request.forwardedFor().isEmpty()) {
             throw new AgentException(
-                    ExitCode.NO_LEADER,
+                    ErrorKind.NO_LEADER,
                     "LEADER_CHANGED",
                     "The leader changed during the request, and nothing was changed; try again.",
                     "");
@@ -155,10 +157,10 @@ final class LeaderRoute {
     private AdminClient client(long leaderId) {
         return node.client(leaderId)
                 .orElseThrow(() -> new AgentException(
-                        ExitCode.UNREACHABLE,
+                        ErrorKind.UNREACHABLE,
                         "LEADER_UNKNOWN",
                         "Cannot forward the request to the leader: it has not published an admin API address. Run"
                                 + " the command on the leader.",
-                        "Find the leader: node-agent status"));
+                        Advice.of("Find the leader: ", Step.of("status"))));
     }
 }

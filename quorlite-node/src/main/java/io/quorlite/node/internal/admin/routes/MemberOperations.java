@@ -1,5 +1,7 @@
 package io.quorlite.node.internal.admin.routes;
 
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.datastore.MemberOutcome;
 import io.quorlite.datastore.internal.MemberStore;
@@ -7,7 +9,6 @@ import io.quorlite.datastore.internal.MembershipRequests;
 import io.quorlite.datastore.internal.QuorumGuard;
 import io.quorlite.datastore.internal.Role;
 import io.quorlite.internal.membership.roles.MemberAttributes;
-import io.quorlite.internal.support.Suggestion;
 import io.quorlite.node.internal.admin.api.NodeRecord;
 import io.quorlite.node.internal.admin.api.StopCheck;
 import io.quorlite.node.internal.admin.client.AdminClient;
@@ -18,7 +19,7 @@ import io.quorlite.node.internal.cluster.join.AttributeRecords;
 import io.quorlite.node.internal.cluster.join.PendingJoin;
 import io.quorlite.node.internal.cluster.join.PendingJoins;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.records.DatastoreWaits;
 import io.quorlite.replication.Member;
 import java.time.Duration;
@@ -130,11 +131,11 @@ public final class MemberOperations {
                 && !arbiters.contains(removed.id())
                 && store.members().size() == arbiters.size() + 1) {
             throw new AgentException(
-                    ExitCode.REFUSED_UNSAFE,
+                    ErrorKind.REFUSED_UNSAFE,
                     "ONLY_ARBITERS",
                     "Refused: without " + removed.name()
                             + ", only arbiters would remain, and one of them would lead permanently.",
-                    "Add another node first: node-agent add-node. To override: --force");
+                    Advice.of("Add another node first: ", Step.of("add-node"), ". To override: --force"));
         }
     }
 
@@ -146,10 +147,10 @@ public final class MemberOperations {
         if (outcome != MemberOutcome.DONE && outcome != MemberOutcome.NO_SUCH_MEMBER) {
             guard.require(action, target, false); // if a voter has failed meanwhile, this check throws a clearer error
             throw new AgentException(
-                    ExitCode.REFUSED_UNSAFE,
+                    ErrorKind.REFUSED_UNSAFE,
                     DatastoreException.Kind.MEMBERSHIP.name(),
                     "Refused: " + what + " would leave too few reachable voters.",
-                    "See: node-agent status");
+                    Advice.of("See: ", Step.of("status")));
         }
     }
 
@@ -205,10 +206,10 @@ public final class MemberOperations {
         if (DatastoreWaits.awaitResult(orders.promote(target.id()), "promoting " + target.name())
                 == MemberOutcome.NOT_IN_SYNC) {
             throw new AgentException(
-                    ExitCode.REFUSED_UNSAFE,
+                    ErrorKind.REFUSED_UNSAFE,
                     DatastoreException.Kind.MEMBERSHIP.name(),
                     "Refused: " + target.name() + " is unreachable or lags behind, so it cannot become a voter.",
-                    "Run the command again after it has caught up. See: node-agent status");
+                    Advice.of("Run the command again after it has caught up. See: ", Step.of("status")));
         }
     }
 
@@ -217,7 +218,7 @@ public final class MemberOperations {
             return Role.valueOf(word);
         } catch (IllegalArgumentException e) {
             throw new AgentException(
-                    ExitCode.USAGE,
+                    ErrorKind.USAGE,
                     "the role must be voter, standby, spare or auto, not " + word.toLowerCase(Locale.ROOT));
         }
     }
@@ -268,7 +269,7 @@ public final class MemberOperations {
             guard.require(QuorumGuard.Action.STOP, target, false);
             return new StopCheck("");
         } catch (AgentException e) {
-            return new StopCheck(e.text().replace("Refused: ", "").replaceFirst(" To override: .*", ""));
+            return new StopCheck(e.text().toString().replace("Refused: ", "").replaceFirst(" To override: .*", ""));
         }
     }
 
@@ -281,17 +282,19 @@ public final class MemberOperations {
         Member target = to == null ? null : member(to);
         if (target != null && target.learner()) {
             throw new AgentException(
-                    ExitCode.REFUSED_UNSAFE,
+                    ErrorKind.REFUSED_UNSAFE,
                     "NO_VOTE",
                     "Refused: " + target.name() + " is not a voter and cannot become the leader.",
-                    "Promote it first: node-agent promote " + Suggestion.quoted(target.name()));
+                    Advice.of("Promote it first: ", Step.of("promote", Step.quoted(target.name()))));
         }
         if (target != null && node.members().arbiters().contains(target.id()) && target.id() != leaderId()) {
             throw new AgentException(
-                    ExitCode.REFUSED_UNSAFE,
+                    ErrorKind.REFUSED_UNSAFE,
                     "ARBITER",
                     "Refused: " + target.name() + " is an arbiter, and would transfer leadership again at once.",
-                    "To make it an ordinary voter: " + Suggestion.on(target.name(), "config set cluster.role=auto"));
+                    Advice.of(
+                            "To make it an ordinary voter: ",
+                            Step.on(target.name(), "config set", "cluster.role=auto")));
         }
         long from = leaderId();
         if (target != null && target.id() == from) {
@@ -299,7 +302,7 @@ public final class MemberOperations {
         }
         if (store.members().stream().filter(member -> !member.learner()).count() < 2) {
             throw new AgentException(
-                    ExitCode.REFUSED_UNSAFE,
+                    ErrorKind.REFUSED_UNSAFE,
                     "NO_VOTER",
                     "Refused: the cluster has no other voter to transfer leadership to.",
                     "");
@@ -331,11 +334,13 @@ public final class MemberOperations {
                 .toList();
         if (!domain.isEmpty() && !known.contains(domain)) {
             throw new AgentException(
-                    ExitCode.USAGE,
+                    ErrorKind.USAGE,
                     "NOT_FOUND",
                     "No node that can stay the leader is in the failure domain '" + domain + "'."
                             + (known.isEmpty() ? "" : " Domains: " + String.join(", ", known)),
-                    "To set a node's domain: " + Suggestion.on("that node", "config set cluster.failureDomain=NAME"));
+                    Advice.of(
+                            "To set a node's domain: ",
+                            Step.on("that node", "config set", "cluster.failureDomain=NAME")));
         }
         DatastoreWaits.awaitResult(node.members().setLeaderDomain(domain), "setting the leader domain");
         return new LeaderDomain(domain);
@@ -363,7 +368,7 @@ public final class MemberOperations {
     private Member member(String text) {
         return find(text)
                 .orElseThrow(() -> new AgentException(
-                        ExitCode.USAGE,
+                        ErrorKind.USAGE,
                         "NOT_FOUND",
                         "There is no member '" + text + "'. Members: "
                                 + String.join(

@@ -1,5 +1,7 @@
 package io.quorlite.node.internal.admin.routes;
 
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.internal.kvstore.index.SpaceUsage;
 import io.quorlite.internal.system.PrefixQuota;
@@ -8,7 +10,7 @@ import io.quorlite.node.internal.admin.server.AdminRequest;
 import io.quorlite.node.internal.admin.server.Routes;
 import io.quorlite.node.internal.host.config.Sizes;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.http.KeyText;
 import io.quorlite.node.internal.support.records.DatastoreWaits;
 import io.quorlite.system.SystemRecord;
@@ -68,7 +70,7 @@ public final class QuotaRoutes {
         List<SystemRecord> stored = named(all, none);
         if (stored.isEmpty() && all.size() >= PrefixQuota.COUNT_MAX) {
             throw new AgentException(
-                    ExitCode.USAGE, "The limit of " + PrefixQuota.COUNT_MAX + " quotas is reached; remove one first.");
+                    ErrorKind.USAGE, "The limit of " + PrefixQuota.COUNT_MAX + " quotas is reached; remove one first.");
         }
         PrefixQuota old = PrefixQuota.in(stored).stream().findFirst().orElse(none);
         PrefixQuota quota = quota(
@@ -78,10 +80,10 @@ public final class QuotaRoutes {
                 Objects.requireNonNullElse(wanted.writesPerSecond, old.writesPerSecond()));
         if (quota.equals(none)) {
             throw new AgentException(
-                    ExitCode.USAGE,
+                    ErrorKind.USAGE,
                     "NO_LIMIT",
                     "A quota needs a limit on bytes, keys or writes per second.",
-                    "To lift all limits: node-agent quota remove PREFIX");
+                    Advice.of("To lift all limits: ", Step.of("quota remove", "PREFIX")));
         }
         commit(quota, stored, quota.recordValue());
         return new QuotaList(
@@ -94,10 +96,10 @@ public final class QuotaRoutes {
         PrefixQuota quota = PrefixQuota.in(stored).stream()
                 .findFirst()
                 .orElseThrow(() -> new AgentException(
-                        ExitCode.USAGE,
+                        ErrorKind.USAGE,
                         "NO_QUOTA",
                         "The prefix " + prefix + " has no quota.",
-                        "See: node-agent quota list"));
+                        Advice.of("See: ", Step.of("quota list"))));
         commit(quota, stored, null);
         return new QuotaList(List.of(view(quota)), List.of());
     }
@@ -119,7 +121,7 @@ public final class QuotaRoutes {
                 List.of(new SystemTxn.Change(quota.recordName(), value)));
         if (!DatastoreWaits.awaitResult(store.system().commit(txn), "changing the quota")) {
             throw new AgentException(
-                    ExitCode.OVERTAKEN, "Another command changed this quota at the same time; run the command again.");
+                    ErrorKind.OVERTAKEN, "Another command changed this quota at the same time; run the command again.");
         }
     }
 
@@ -127,7 +129,7 @@ public final class QuotaRoutes {
         try {
             return new PrefixQuota(prefix, bytes, keys, writesPerSecond);
         } catch (IllegalArgumentException e) {
-            throw new AgentException(ExitCode.USAGE, "Invalid quota: " + e.getMessage() + ".");
+            throw new AgentException(ErrorKind.USAGE, "Invalid quota: " + e.getMessage() + ".");
         }
     }
 

@@ -2,6 +2,8 @@ package io.quorlite.node.internal.admin.routes;
 
 import io.quorlite.backup.DamagedBackupException;
 import io.quorlite.backup.RestoreOptions;
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.datastore.internal.BackupFacts;
 import io.quorlite.datastore.internal.MemberStore;
@@ -14,7 +16,7 @@ import io.quorlite.node.internal.admin.server.Routes;
 import io.quorlite.node.internal.cluster.settings.ClusterSettings;
 import io.quorlite.node.internal.cluster.settings.Inventory;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -69,7 +71,7 @@ public final class RestoreRoute {
         BackupFacts backup = request.body(BackupFacts.class);
         if (backup.bytes() <= 0 || backup.revision() <= 0) {
             throw new AgentException(
-                    ExitCode.USAGE,
+                    ErrorKind.USAGE,
                     "MALFORMED",
                     "The restore plan request must include the backup's size (bytes) and revision, both"
                             + " greater than 0.",
@@ -103,13 +105,13 @@ public final class RestoreRoute {
 
     /** Returns the usage error for a {@code --bump-revision} value that is not a number or is out of range. */
     public static AgentException invalidBump(IllegalArgumentException e) {
-        return new AgentException(ExitCode.USAGE, "MALFORMED", "--bump-revision: " + e.getMessage() + ".", "");
+        return new AgentException(ErrorKind.USAGE, "MALFORMED", "--bump-revision: " + e.getMessage() + ".", "");
     }
 
     private Object undo(AdminRequest request) {
         String revision = request.parameter("revision");
         if (!revision.matches("\\d{1,18}")) {
-            throw new AgentException(ExitCode.USAGE, "MALFORMED", "The revision must be a number.", "");
+            throw new AgentException(ErrorKind.USAGE, "MALFORMED", "The revision must be a number.", "");
         }
         return store.preRestoreData().outcome(Long.parseLong(revision));
     }
@@ -138,7 +140,7 @@ public final class RestoreRoute {
             throw invalidBump(e);
         } catch (DamagedBackupException e) {
             throw new AgentException(
-                    ExitCode.CORRUPTION, "DAMAGED_BACKUP", "The backup cannot be used: " + e.getMessage() + ".", "");
+                    ErrorKind.CORRUPTION, "DAMAGED_BACKUP", "The backup cannot be used: " + e.getMessage() + ".", "");
         } catch (DatastoreException e) {
             throw toAgentException(e);
         }
@@ -147,7 +149,7 @@ public final class RestoreRoute {
     private static void requireClient(Path file) {
         if (Files.notExists(file)) {
             throw new AgentException(
-                    ExitCode.INTERRUPTED,
+                    ErrorKind.INTERRUPTED,
                     "CLIENT_GONE",
                     "The restore was cancelled because the client disconnected; nothing was restored.",
                     "");
@@ -157,16 +159,17 @@ public final class RestoreRoute {
     private static AgentException toAgentException(DatastoreException e) {
         String problem = "Refused: " + e.getMessage() + ".";
         return switch (e.kind()) {
-            case MEMBERSHIP -> new AgentException(ExitCode.REFUSED_UNSAFE, "RESTORE_REFUSED", problem, "");
-            case NO_SPACE -> new AgentException(ExitCode.NO_SPACE, "NO_SPACE", problem, "");
-            case OVERLOADED -> new AgentException(ExitCode.CONFLICT, "RESTORE_UNDER_WAY", problem, "Try again later.");
-            case NO_LEADER, LEADER_CHANGED, TIMEOUT -> new AgentException(ExitCode.NO_LEADER, "NO_LEADER", problem, "");
+            case MEMBERSHIP -> new AgentException(ErrorKind.REFUSED_UNSAFE, "RESTORE_REFUSED", problem, "");
+            case NO_SPACE -> new AgentException(ErrorKind.NO_SPACE, "NO_SPACE", problem, "");
+            case OVERLOADED -> new AgentException(ErrorKind.CONFLICT, "RESTORE_UNDER_WAY", problem, "Try again later.");
+            case NO_LEADER, LEADER_CHANGED, TIMEOUT ->
+                new AgentException(ErrorKind.NO_LEADER, "NO_LEADER", problem, "");
             case OUTCOME_UNKNOWN ->
                 new AgentException(
-                        ExitCode.TIMEOUT,
+                        ErrorKind.TIMEOUT,
                         "OUTCOME_UNKNOWN",
                         "It is not known whether the backup was restored: " + e.getMessage() + ".",
-                        "Check the current state: node-agent status");
+                        Advice.of("Check the current state: ", Step.of("status")));
             default -> throw e;
         };
     }

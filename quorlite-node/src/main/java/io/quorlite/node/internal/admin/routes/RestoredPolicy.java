@@ -10,7 +10,7 @@ import io.quorlite.node.internal.cluster.settings.ClusterSettings;
 import io.quorlite.node.internal.cluster.settings.Inventory;
 import io.quorlite.node.internal.host.config.SettingKey;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.records.DatastoreWaits;
 import io.quorlite.system.SystemRecord;
 import io.quorlite.system.SystemTxn;
@@ -118,7 +118,7 @@ public record RestoredPolicy(MemberStore store, ClusterSettings settings) {
             settings.adopt(values);
         } catch (IOException | AgentException e) {
             throw new AgentException(
-                    ExitCode.TIMEOUT,
+                    ErrorKind.TIMEOUT,
                     "POLICY_NOT_RESTORED",
                     "The data was restored, but the backup's quotas, tokens and settings may be missing: "
                             + e.getMessage(),

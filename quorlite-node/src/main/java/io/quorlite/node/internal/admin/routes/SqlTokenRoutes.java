@@ -1,12 +1,14 @@
 package io.quorlite.node.internal.admin.routes;
 
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.etcd.internal.auth.SqlToken;
 import io.quorlite.etcd.internal.auth.SqlTokenRecords;
 import io.quorlite.node.internal.admin.server.AdminRequest;
 import io.quorlite.node.internal.admin.server.Routes;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.records.DatastoreWaits;
 import java.time.Duration;
 import java.time.Instant;
@@ -83,19 +85,19 @@ public final class SqlTokenRoutes {
     private Object create(AdminRequest request) throws InterruptedException {
         SqlTokenRequest wanted = request.body(SqlTokenRequest.class);
         if (wanted.database == null || wanted.readOnly == null) {
-            throw new AgentException(ExitCode.USAGE, "A token needs the fields database and readOnly.");
+            throw new AgentException(ErrorKind.USAGE, "A token needs the fields database and readOnly.");
         }
         Duration ttl = wanted.ttlSeconds == null ? null : Duration.ofSeconds(wanted.ttlSeconds);
         if (ttl != null && (ttl.toSeconds() < 1 || ttl.compareTo(TTL_MAX) > 0)) {
             throw new AgentException(
-                    ExitCode.USAGE,
+                    ErrorKind.USAGE,
                     "The lifetime must be between 1 s and " + TTL_MAX.toDays() + " days, not " + ttl.toSeconds()
                             + " s.");
         }
         String description = Objects.requireNonNullElse(wanted.description, "");
         if (description.length() > DESCRIPTION_LENGTH_MAX || description.chars().anyMatch(Character::isISOControl)) {
             throw new AgentException(
-                    ExitCode.USAGE,
+                    ErrorKind.USAGE,
                     "The description must be one line of at most " + DESCRIPTION_LENGTH_MAX + " characters.");
         }
         List<SqlToken> existing = all(); // a linearizable read, so the database list below is current too
@@ -107,7 +109,7 @@ public final class SqlTokenRoutes {
                     .filter(token -> token.isExpired(System.currentTimeMillis()))
                     .findFirst()
                     .orElseThrow(() -> new AgentException(
-                            ExitCode.USAGE,
+                            ErrorKind.USAGE,
                             "The limit of " + TOKENS_MAX + " SQL tokens is reached; revoke one first."));
             DatastoreWaits.awaitResult(records().revoke(expired), "deleting an expired SQL token");
         }
@@ -122,7 +124,10 @@ public final class SqlTokenRoutes {
                 .filter(each -> each.id().equals(id))
                 .findFirst()
                 .orElseThrow(() -> new AgentException(
-                        ExitCode.USAGE, "NO_SQL_TOKEN", "No SQL token has this ID.", "See: node-agent sql token list"));
+                        ErrorKind.USAGE,
+                        "NO_SQL_TOKEN",
+                        "No SQL token has this ID.",
+                        Advice.of("See: ", Step.of("sql token list"))));
         DatastoreWaits.awaitResult(records().revoke(token), "revoking SQL token " + id);
         return view(token, null);
     }

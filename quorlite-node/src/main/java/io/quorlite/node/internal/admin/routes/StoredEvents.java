@@ -4,7 +4,7 @@ import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
 import io.quorlite.node.internal.admin.api.EventsCleanupRequest;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -51,7 +51,7 @@ final class StoredEvents {
         String namespace = request.namespace();
         if (namespace != null && !NAMESPACE.matcher(namespace).matches()) {
             throw new AgentException(
-                    ExitCode.USAGE, "NAMESPACE", "'" + namespace + "' is not a valid Kubernetes namespace name.", "");
+                    ErrorKind.USAGE, "NAMESPACE", "'" + namespace + "' is not a valid Kubernetes namespace name.", "");
         }
         Bytes after = request.after() == null ? Bytes.EMPTY : decode(request.after());
         List<KeyRange> ranges = new ArrayList<>();
@@ -103,7 +103,7 @@ final class StoredEvents {
             return Bytes.wrap(Base64.getUrlDecoder().decode(text));
         } catch (IllegalArgumentException e) {
             throw new AgentException(
-                    ExitCode.USAGE,
+                    ErrorKind.USAGE,
                     "MALFORMED",
                     "Invalid cursor: 'after' must be the 'next' value of a previous response.",
                     "");

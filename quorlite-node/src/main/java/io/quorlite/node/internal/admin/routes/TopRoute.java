@@ -16,7 +16,7 @@ import io.quorlite.node.internal.observe.activity.ClusterUsage.Report;
 import io.quorlite.node.internal.observe.activity.NodeUsage;
 import io.quorlite.node.internal.observe.activity.SpaceSurvey;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.http.Json;
 import io.quorlite.node.internal.support.http.KeyText;
 import io.quorlite.replication.Member;
@@ -61,7 +61,7 @@ public final class TopRoute {
                 request.query().getOrDefault("limit", List.of(LIMIT_DEFAULT)).get(0);
         if (!limit.matches("[1-9]\\d{0,3}") || Integer.parseInt(limit) > LIMIT_MAX) {
             throw new AgentException(
-                    ExitCode.USAGE, "the limit must be a number from 1 to " + LIMIT_MAX + ", not '" + limit + "'");
+                    ErrorKind.USAGE, "the limit must be a number from 1 to " + LIMIT_MAX + ", not '" + limit + "'");
         }
         Order order =
                 order(request.query().getOrDefault("sort", List.of("load")).get(0));
@@ -86,7 +86,7 @@ public final class TopRoute {
             return Order.valueOf(text.toUpperCase(Locale.ROOT));
         } catch (IllegalArgumentException e) {
             throw new AgentException(
-                    ExitCode.USAGE, "sort must be load, requests, bytes or events, not '" + text + "'");
+                    ErrorKind.USAGE, "sort must be load, requests, bytes or events, not '" + text + "'");
         }
     }
 

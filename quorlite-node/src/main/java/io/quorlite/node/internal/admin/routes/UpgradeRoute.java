@@ -1,12 +1,14 @@
 package io.quorlite.node.internal.admin.routes;
 
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.internal.support.Futures;
 import io.quorlite.node.internal.admin.status.LocalNode;
 import io.quorlite.node.internal.cluster.join.PendingJoins;
 import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.error.ErrorTranslator;
-import io.quorlite.node.internal.support.error.ExitCode;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -40,20 +42,20 @@ public final class UpgradeRoute {
         List<String> joining = new PendingJoins(node.records()).names();
         if (!joining.isEmpty()) {
             throw new AgentException(
-                    ExitCode.CONFLICT,
+                    ErrorKind.CONFLICT,
                     "JOINING",
                     "Cannot finalize the upgrade while nodes are joining, because they may run an older version: "
                             + String.join(", ", joining) + ".",
-                    "Try again after the join has completed or was cancelled; see: node-agent status");
+                    Advice.of("Try again after the join has completed or was cancelled; see: ", Step.of("status")));
         }
         try {
             node.store().finalizeUpgrade().get(SECONDS_MAX, TimeUnit.SECONDS);
         } catch (TimeoutException e) {
             throw new AgentException(
-                    ExitCode.TIMEOUT,
+                    ErrorKind.TIMEOUT,
                     "TIMEOUT",
                     "Finalizing the upgrade timed out after " + SECONDS_MAX + " s; it may still complete.",
-                    "See: node-agent upgrade");
+                    Advice.of("See: ", Step.of("upgrade")));
         } catch (ExecutionException e) {
             throw toAgentException(e);
         }
@@ -64,10 +66,12 @@ public final class UpgradeRoute {
     private static AgentException toAgentException(ExecutionException failure) {
         if (Futures.unwrap(failure) instanceof DatastoreException e && e.kind() == DatastoreException.Kind.MEMBERSHIP) {
             return new AgentException(
-                    ExitCode.VERSION_SKEW,
+                    ErrorKind.VERSION_SKEW,
                     "NOT_ALL_UPGRADED",
                     "The upgrade was not finalized: " + e.getMessage() + ".",
-                    "Upgrade or start that node, or remove it if it is permanently lost; see: node-agent status");
+                    Advice.of(
+                            "Upgrade or start that node, or remove it if it is permanently lost; see: ",
+                            Step.of("status")));
         }
         return ErrorTranslator.toAgentException(failure);
     }

@@ -1,9 +1,10 @@
 package io.quorlite.node.internal.admin.routes;
 
+import io.quorlite.common.internal.Advice;
 import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.datastore.internal.QuorumGuard;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.records.DatastoreWaits;
 import io.quorlite.replication.Member;
 import java.util.Optional;
@@ -26,7 +27,11 @@ record VoterGuard(MemberStore store) {
         Optional<String> refusal =
                 DatastoreWaits.awaitResult(store.memberOrders().refusal(action, target.id()), "checking the quorum");
         if (refusal.isPresent()) {
-            throw new AgentException(ExitCode.REFUSED_UNSAFE, "QUORUM", refusal.get(), "");
+            throw new AgentException(
+                    ErrorKind.REFUSED_UNSAFE,
+                    "QUORUM",
+                    new Advice(refusal.get(), QuorumGuard.steps(target.name())),
+                    "");
         }
     }
 }

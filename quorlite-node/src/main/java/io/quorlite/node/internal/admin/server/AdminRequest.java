@@ -1,7 +1,7 @@
 package io.quorlite.node.internal.admin.server;
 
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.http.Json;
 import io.quorlite.server.internal.access.CallerRole;
 import java.util.List;
@@ -56,7 +56,7 @@ public record AdminRequest(
     public <T> T body(Class<T> type) {
         if (body.isBlank()) {
             throw new AgentException(
-                    ExitCode.USAGE, "MALFORMED", method + " " + target + " requires a request body", "");
+                    ErrorKind.USAGE, "MALFORMED", method + " " + target + " requires a request body", "");
         }
         return Json.read(body, type);
     }

@@ -17,11 +17,13 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpVersion;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.QueryStringDecoder;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
 import io.grpc.netty.shaded.io.netty.util.AttributeKey;
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.internal.support.Futures;
 import io.quorlite.internal.support.Loggers;
 import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.error.ErrorTranslator;
-import io.quorlite.node.internal.support.error.ExitCode;
 import io.quorlite.node.internal.support.http.ErrorReply;
 import io.quorlite.node.internal.support.http.Json;
 import io.quorlite.server.internal.access.CallerRole;
@@ -68,10 +70,10 @@ final class RequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> 
                     ctx,
                     tooLong
                             ? error(
-                                    ExitCode.USAGE,
+                                    ErrorKind.USAGE,
                                     "TOO_LONG",
                                     "the request line or headers are too long; a key in the URL may be the cause")
-                            : error(ExitCode.USAGE, "MALFORMED", "not an HTTP request"),
+                            : error(ErrorKind.USAGE, "MALFORMED", "not an HTTP request"),
                     false);
             return;
         }
@@ -120,7 +122,7 @@ final class RequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> 
                         });
                     });
         } catch (RejectedExecutionException e) {
-            respond(ctx, error(ExitCode.UNREACHABLE, "BUSY", "too many requests; try again"), keepAlive);
+            respond(ctx, error(ErrorKind.UNREACHABLE, "BUSY", "too many requests; try again"), keepAlive);
             responded.complete(true);
         }
     }
@@ -170,7 +172,7 @@ final class RequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> 
         AgentException error = Futures.unwrap(failure) instanceof InterruptedException
                 ? stopped(request)
                 : ErrorTranslator.toAgentException(failure);
-        if (error.exitCode() == ExitCode.INTERNAL_ERROR) {
+        if (error.kind() == ErrorKind.INTERNAL_ERROR) {
             LOG.warn("{} {} failed", request.method(), request.target(), failure);
         }
         return AdminReply.error(ErrorReply.of(error));
@@ -179,25 +181,26 @@ final class RequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> 
     /** Only {@link HandlerThreads#close} interrupts a handler. */
     private static AgentException stopped(AdminRequest request) {
         return request.method().equals("GET")
-                ? new AgentException(ExitCode.UNREACHABLE, "The node stopped before it could respond.")
+                ? new AgentException(ErrorKind.UNREACHABLE, "The node stopped before it could respond.")
                 : new AgentException(
-                        ExitCode.TIMEOUT,
+                        ErrorKind.TIMEOUT,
                         "OUTCOME_UNKNOWN",
                         "The node stopped before it finished the request, so the outcome is unknown.",
-                        "Check the result on another node: node-agent status");
+                        Advice.of("Check the result on another node: ", Step.of("status")));
     }
 
     private AdminReply unknown(String path) {
         String allowed = routes.allowed(path);
         return allowed.isEmpty()
-                ? error(ExitCode.USAGE, "NOT_FOUND", "there is no " + path)
+                ? error(ErrorKind.USAGE, "NOT_FOUND", "there is no " + path)
                 : AdminReply.json(
                         405,
                         Json.write(new ErrorReply(
                                 "Error",
                                 "METHOD",
-                                ExitCode.USAGE.number(),
+                                ErrorKind.USAGE.number(),
                                 "method not allowed: " + path + " supports " + allowed,
+                                null,
                                 null)));
     }
 
@@ -208,10 +211,10 @@ final class RequestHandler extends SimpleChannelInboundHandler<FullHttpRequest> 
                 line.length() <= LOGGED_REQUEST_LENGTH_MAX ? line : line.substring(0, LOGGED_REQUEST_LENGTH_MAX) + "…",
                 request.caller().address(),
                 problem);
-        return error(ExitCode.IDENTITY, "FORBIDDEN", "Refused: " + problem + "." + advice);
+        return error(ErrorKind.IDENTITY, "FORBIDDEN", "Refused: " + problem + "." + advice);
     }
 
-    private static AdminReply error(ExitCode exitCode, String code, String message) {
+    private static AdminReply error(ErrorKind exitCode, String code, String message) {
         return AdminReply.error(ErrorReply.of(new AgentException(exitCode, code, message, "")));
     }
 

@@ -2,7 +2,7 @@ package io.quorlite.node.internal.admin.server;
 
 import io.quorlite.node.internal.observe.activity.ActivityLog;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -59,7 +59,7 @@ public final class StatusPage {
             return Long.parseLong(values.get(0));
         } catch (NumberFormatException e) {
             throw new AgentException(
-                    ExitCode.USAGE,
+                    ErrorKind.USAGE,
                     "the query parameter 'after' must be an integer step number, not '" + values.get(0) + "'");
         }
     }

@@ -4,7 +4,7 @@ import io.quorlite.internal.backup.BackupFiles;
 import io.quorlite.internal.storage.sqlite.DatabaseCopies;
 import io.quorlite.internal.support.Loggers;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -79,12 +79,12 @@ final class Uploads {
     Upload begin(long bytes) throws IOException {
         if (bytes <= 0) {
             throw new AgentException(
-                    ExitCode.USAGE, "MALFORMED", "The upload is empty or has no Content-Length header.", "");
+                    ErrorKind.USAGE, "MALFORMED", "The upload is empty or has no Content-Length header.", "");
         }
         DatabaseCopies.requireSpace(bytes, directory);
         if (!taken.compareAndSet(false, true)) {
             throw new AgentException(
-                    ExitCode.CONFLICT,
+                    ErrorKind.CONFLICT,
                     "UPLOAD_UNDER_WAY",
                     "Another upload to this node is in progress.",
                     "Try again later.");
@@ -101,7 +101,7 @@ final class Uploads {
     Path fileOf(AdminRequest request) {
         String name = request.body();
         if (!name.matches("upload-[0-9a-f-]{36}")) {
-            throw new AgentException(ExitCode.USAGE, "MALFORMED", request.target() + " requires a file upload", "");
+            throw new AgentException(ErrorKind.USAGE, "MALFORMED", request.target() + " requires a file upload", "");
         }
         return directory.resolve(name);
     }

@@ -1,5 +1,7 @@
 package io.quorlite.node.internal.admin.status;
 
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.node.internal.admin.api.ClusterStatus;
 import io.quorlite.node.internal.admin.api.ClusterStatus.Warning;
 import io.quorlite.node.internal.admin.api.MemberState;
@@ -16,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Builds the status warnings for failed or overdue scheduled and continuous backups. Does no I/O. */
 final class BackupWarnings {
-    private static final String SEE = " See: node-agent backup schedule";
+    private static final CharSequence SEE = Advice.of(" See: ", Step.of("backup schedule"));
 
     private static final String CONTINUOUS_BEHIND = "W-CONTINUOUS-BEHIND";
     private static final String DRILL = "W-CONTINUOUS-DRILL";
@@ -29,9 +31,10 @@ final class BackupWarnings {
         List<Warning> all = new ArrayList<>(warnings);
         if (backup.failure() != null) {
             all.add(new Warning(
-                    "W-BACKUP-FAILED", "automatic backup failed " + backup.failure() + ". " + newest(backup) + SEE));
+                    "W-BACKUP-FAILED",
+                    Advice.of("automatic backup failed " + backup.failure() + ". " + newest(backup), SEE)));
         } else if (backup.isOverdue()) {
-            all.add(new Warning("W-BACKUP-OLD", "the automatic backup is overdue. " + newest(backup) + SEE));
+            all.add(new Warning("W-BACKUP-OLD", Advice.of("the automatic backup is overdue. " + newest(backup), SEE)));
         }
         return all;
     }
@@ -44,14 +47,14 @@ final class BackupWarnings {
                     .filter(Objects::nonNull)
                     .forEach(warnings::add);
             if (backup.fork() != null) {
-                warnings.add(new Warning(Warning.CONTINUOUS_FORK, backup.fork()));
+                warnings.add(new Warning(Warning.CONTINUOUS_FORK, stored(backup.fork())));
             }
             for (ContinuousStatus.NodeProblem one :
                     Objects.requireNonNullElse(backup.nodeProblems(), List.<ContinuousStatus.NodeProblem>of())) {
                 if (!one.problem().equals(backup.failure())) {
                     warnings.add(new Warning(
                             "W-CONTINUOUS-NODE",
-                            one.node() + " is not ready for the continuous backup: " + one.problem() + "."));
+                            stored(one.node() + " is not ready for the continuous backup: " + one.problem() + ".")));
                 }
             }
         }
@@ -63,8 +66,11 @@ final class BackupWarnings {
         if (drill != null && drill.failure() != null) {
             return new Warning(
                     DRILL,
-                    "the restore drill failed on " + drill.node() + ": " + drill.failure()
-                            + ". To repeat it: node-agent backup drill");
+                    Advice.of(
+                            "the restore drill failed on " + drill.node() + ": ",
+                            stored(drill.failure()),
+                            ". To repeat it: ",
+                            Step.of("backup drill")));
         }
         String since = drill == null ? null : drill.proven() == null ? backup.earliest() : drill.proven();
         return drill != null
@@ -75,7 +81,9 @@ final class BackupWarnings {
                                 .isBefore(now)
                 ? new Warning(
                         DRILL,
-                        "no restore drill has succeeded for two intervals. To see why, run on a follower: node-agent backup drill")
+                        Advice.of(
+                                "no restore drill has succeeded for two intervals. To see why, run on a follower: ",
+                                Step.of("backup drill")))
                 : null;
     }
 
@@ -83,7 +91,7 @@ final class BackupWarnings {
         if (backup.failure() != null) {
             return new Warning(
                     "W-CONTINUOUS-FAILED",
-                    "the continuous backup failed on " + backup.node() + ": " + backup.failure() + ".");
+                    stored("the continuous backup failed on " + backup.node() + ": " + backup.failure() + "."));
         }
         if (backup.pendingSeconds() >= PENDING_SECONDS_MAX) {
             return new Warning(
@@ -104,5 +112,11 @@ final class BackupWarnings {
     private static String newest(BackupStatus backup) {
         String age = backup.age();
         return age == null ? "No automatic backup has succeeded yet." : "The latest backup is " + age + " old.";
+    }
+
+    /** Returns a problem that a system record holds as text, with the commands that such problems suggest. */
+    private static Advice stored(String problem) {
+        return new Advice(
+                problem, List.of(Step.of("restore"), Step.of("config set"), Step.of("backup list"), Step.of("status")));
     }
 }

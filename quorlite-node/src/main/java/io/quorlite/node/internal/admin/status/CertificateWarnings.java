@@ -1,5 +1,7 @@
 package io.quorlite.node.internal.admin.status;
 
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.node.internal.admin.api.ClusterStatus.Warning;
 import io.quorlite.node.internal.admin.api.MemberStatus;
 import io.quorlite.node.internal.host.config.DurationText;
@@ -22,12 +24,13 @@ final class CertificateWarnings {
     static List<Warning> of(List<MemberStatus> members, boolean renews, Instant caExpiry, Instant now) {
         List<Warning> warnings = new ArrayList<>();
         if (caExpiry.minus(CA_WARNING).isBefore(now)) {
-            warnings.add(
-                    new Warning(
-                            "W-AUTHORITY",
-                            "the cluster's CA certificate " + (caExpiry.isBefore(now) ? "expired" : "expires")
-                                    + " at " + caExpiry
-                                    + "; no certificate that it issued is valid after that. Unless this node's clock is wrong, rotate the CA: node-agent certs rotate-ca"));
+            warnings.add(new Warning(
+                    "W-AUTHORITY",
+                    Advice.of(
+                            "the cluster's CA certificate " + (caExpiry.isBefore(now) ? "expired" : "expires") + " at "
+                                    + caExpiry
+                                    + "; no certificate that it issued is valid after that. Unless this node's clock is wrong, rotate the CA: ",
+                            Step.of("certs rotate-ca"))));
         }
         for (MemberStatus member : members) {
             Duration left = left(member.certNotAfter(), now);

@@ -1,5 +1,7 @@
 package io.quorlite.node.internal.admin.status;
 
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.internal.health.ActiveAlarm;
 import io.quorlite.node.internal.admin.api.ClusterStatus.Quorum;
 import io.quorlite.node.internal.admin.api.MemberState;
@@ -16,16 +18,16 @@ final class ClusterProblem {
     private ClusterProblem() {}
 
     /** Returns the problem with its remedy, or null if the cluster is healthy. */
-    static @Nullable String of(
+    static @Nullable CharSequence of(
             List<MemberStatus> members,
             RestartAdvice restart,
             Quorum quorum,
             Set<ActiveAlarm> alarms,
             @Nullable String partialFailure,
             boolean anyMemberLeads,
-            @Nullable String fullDisks,
+            @Nullable CharSequence fullDisks,
             NodeStatus local,
-            @Nullable String notYetValid) {
+            @Nullable CharSequence notYetValid) {
         List<String> down = members.stream()
                 .filter(member -> member.state() == MemberState.DOWN)
                 .map(MemberStatus::name)
@@ -52,13 +54,19 @@ final class ClusterProblem {
             return "the NOSPACE alarm is raised: only writes that free space are accepted" + UNTIL_CLEARED;
         }
         if (alarms.contains(ActiveAlarm.QUOTA)) {
-            return "the storage quota is exhausted: only writes that free space are accepted. Delete"
-                    + " unneeded keys, then compact: node-agent compact; or raise storage.quotaBytes";
+            return Advice.of(
+                    "the storage quota is exhausted: only writes that free space are accepted. Delete"
+                            + " unneeded keys, then compact: ",
+                    Step.of("compact"),
+                    "; or raise storage.quotaBytes");
         }
         if (alarms.contains(ActiveAlarm.HEAP)) {
-            return "the key index has reached its share of the heap, so only deletions and compactions are accepted. Delete keys and"
-                    + " run node-agent compact; if the alarm stays, write one key and compact again, which frees the"
-                    + " keys deleted last. Or raise NODE_AGENT_HEAP";
+            return Advice.of(
+                    "the key index has reached its share of the heap, so only deletions and compactions are accepted. Delete keys and"
+                            + " run ",
+                    Step.of("compact"),
+                    "; if the alarm stays, write one key and compact again, which frees the"
+                            + " keys deleted last. Or raise NODE_AGENT_HEAP");
         }
         if (!down.isEmpty()) {
             return restart.nodesDown(down, quorum);

@@ -1,5 +1,7 @@
 package io.quorlite.node.internal.admin.status;
 
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.internal.health.ActiveAlarm;
 import io.quorlite.internal.membership.roles.Candidacy.Rank;
 import io.quorlite.internal.membership.roles.MemberAttributes;
@@ -55,13 +57,15 @@ final class ClusterSummary {
          * Returns the error message for a certificate that is not valid yet, which means that some clock is or was
          * wrong, or null if its validity has begun.
          */
-        @Nullable String notYetValidMessage(Instant now) {
+        @Nullable CharSequence notYetValidMessage(Instant now) {
             return now.isBefore(begin)
-                    ? "clients cannot connect until " + begin + ", in "
-                            + DurationText.format(Duration.between(now, begin))
-                            + ": the cluster's certificates are not valid yet by this node's clock, which reads "
-                            + now.truncatedTo(ChronoUnit.SECONDS)
-                            + ". Correct that clock. Only if it is right, replace the certificates: node-agent certs rotate-ca"
+                    ? Advice.of(
+                            "clients cannot connect until " + begin + ", in "
+                                    + DurationText.format(Duration.between(now, begin))
+                                    + ": the cluster's certificates are not valid yet by this node's clock, which reads "
+                                    + now.truncatedTo(ChronoUnit.SECONDS)
+                                    + ". Correct that clock. Only if it is right, replace the certificates: ",
+                            Step.of("certs rotate-ca"))
                     : null;
         }
     }
@@ -129,6 +133,22 @@ final class ClusterSummary {
         Quorum quorum = new Quorum(voters.size(), healthy, voters.size() / 2 + 1);
         int tolerance = partial.tolerance(dependable(voters, known, responses, local), quorum.needed());
         List<String> alarms = alarms(responses);
+        CharSequence problem = ClusterProblem.of(
+                members,
+                new RestartAdvice(known, statuses),
+                quorum,
+                ActiveAlarm.in(alarms),
+                partial.cause() != null ? partial.cause() : PartialFailures.cutLink(local, members, responses),
+                leader != null,
+                DiskSpaceWarnings.degraded(responses.values()),
+                local,
+                caValidity.notYetValidMessage(now));
+        // A member's message comes from that member as text, and only the advice to salvage has steps.
+        Advice advice = Advice.of(
+                problem,
+                members.stream()
+                        .map(member -> new Advice(member.message(), NodeStatus.Corruption.BY_COMMAND.steps()))
+                        .reduce(Advice.of(), Advice::of));
         return new ClusterStatus(
                 Configuration.API_VERSION,
                 ClusterStatus.KIND,
@@ -163,20 +183,12 @@ final class ClusterSummary {
                         leader == null ? local : leader,
                         statuses),
                 backup,
-                ClusterProblem.of(
-                        members,
-                        new RestartAdvice(known, statuses),
-                        quorum,
-                        ActiveAlarm.in(alarms),
-                        partial.cause() != null ? partial.cause() : PartialFailures.cutLink(local, members, responses),
-                        leader != null,
-                        DiskSpaceWarnings.degraded(responses.values()),
-                        local,
-                        caValidity.notYetValidMessage(now)),
+                problem == null ? null : problem.toString(),
                 DatabaseSummary.of(statuses, known.size()),
                 null,
                 (leader == null ? local : leader).resources().sqlRoom(),
-                null);
+                null,
+                Advice.stepsOf(advice));
     }
 
     /**

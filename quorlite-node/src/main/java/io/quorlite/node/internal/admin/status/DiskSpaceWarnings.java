@@ -1,5 +1,7 @@
 package io.quorlite.node.internal.admin.status;
 
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.datastore.DatabaseStatus;
 import io.quorlite.node.internal.admin.api.ClusterStatus.Warning;
 import io.quorlite.node.internal.admin.api.NodeStatus;
@@ -27,19 +29,20 @@ final class DiskSpaceWarnings {
     }
 
     /** Returns a message that names the full disks and the remedy, or null if no disk is full. */
-    static @Nullable String degraded(Collection<MemberResponse> responses) {
+    static @Nullable CharSequence degraded(Collection<MemberResponse> responses) {
         List<NodeStatus> full = with(responses, NodeStatus.Disk::isFull);
         if (full.isEmpty()) {
             return null;
         }
         String names = full.stream().map(NodeStatus::name).collect(Collectors.joining(", "));
-        return (full.size() == 1 ? "the disk of " + names + " is" : "the disks of " + names + " are") + " full: "
-                + (full.size() == 1 ? "that node accepts" : "those nodes accept")
-                + " only reads, and writes that free space. Free disk space, or "
-                + (hasMoreSqlThanKeys(full.get(0))
+        return Advice.of(
+                (full.size() == 1 ? "the disk of " + names + " is" : "the disks of " + names + " are") + " full: "
+                        + (full.size() == 1 ? "that node accepts" : "those nodes accept")
+                        + " only reads, and writes that free space. Free disk space, or ",
+                hasMoreSqlThanKeys(full.get(0))
                         ? "delete SQL rows, or drop a table or a database"
-                        : "delete keys and compact: node-agent compact")
-                + ". Writes then resume automatically";
+                        : Advice.of("delete keys and compact: ", Step.of("compact")),
+                ". Writes then resume automatically");
     }
 
     private static boolean hasMoreSqlThanKeys(NodeStatus status) {

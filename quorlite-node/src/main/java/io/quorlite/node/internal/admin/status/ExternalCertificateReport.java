@@ -1,5 +1,7 @@
 package io.quorlite.node.internal.admin.status;
 
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.datastore.SystemRecords;
 import io.quorlite.node.internal.admin.api.ClusterStatus.Warning;
 import io.quorlite.node.internal.cluster.pki.ExternalCertificates;
@@ -25,10 +27,12 @@ final class ExternalCertificateReport {
         int more = problems.size() - NAMED_MAX;
         return List.of(new Warning(
                 "W-ISSUED-CERTIFICATE",
-                String.join("; ", problems.subList(0, Math.min(NAMED_MAX, problems.size())))
-                        + (more > 0 ? "; and " + more + " more" : "")
-                        + ". Renew with 'certs issue --renew --dir DIR', or revoke what is no longer used."
-                        + " See: node-agent certs status"));
+                Advice.of(
+                        String.join("; ", problems.subList(0, Math.min(NAMED_MAX, problems.size())))
+                                + (more > 0 ? "; and " + more + " more" : "")
+                                + ". Renew with 'certs issue --renew --dir DIR', or revoke what is no longer used."
+                                + " See: ",
+                        Step.of("certs status"))));
     }
 
     static void metrics(MetricsText text, SystemRecords records, Instant now) {

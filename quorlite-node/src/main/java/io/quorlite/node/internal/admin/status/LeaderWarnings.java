@@ -1,7 +1,8 @@
 package io.quorlite.node.internal.admin.status;
 
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.datastore.IndexMemory;
-import io.quorlite.internal.support.Suggestion;
 import io.quorlite.node.internal.admin.api.ClusterStatus.Warning;
 import io.quorlite.node.internal.admin.api.MemberStatus;
 import io.quorlite.node.internal.admin.api.NodeStatus;
@@ -42,20 +43,24 @@ final class LeaderWarnings {
             }
         }
         if (!leaderDomain.isEmpty() && members.stream().noneMatch(member -> member.isPreferred() && member.isVoter())) {
-            warnings.add(
-                    new Warning(
-                            "W-LEADER-DOMAIN",
+            warnings.add(new Warning(
+                    "W-LEADER-DOMAIN",
+                    Advice.of(
                             "the leader should be in the failure domain '" + leaderDomain
-                                    + "', which has no ordinary voter. To drop that preference: node-agent move-leader --any-domain"));
+                                    + "', which has no ordinary voter. To drop that preference: ",
+                            Step.of("move-leader", "--any-domain"))));
         }
         return warnings;
     }
 
-    private static String arbiterLeads(String name, List<MemberStatus> members) {
+    private static CharSequence arbiterLeads(String name, List<MemberStatus> members) {
         if (members.stream().allMatch(MemberStatus::isArbiter)) {
-            return "the arbiter " + name + " is the leader, because the cluster has no ordinary member. Add one:"
-                    + " node-agent add-node; or change the role: "
-                    + Suggestion.on(name, "config set cluster.role=auto");
+            return Advice.of(
+                    "the arbiter " + name + " is the leader, because the cluster has no ordinary member. Add one:"
+                            + " ",
+                    Step.of("add-node"),
+                    "; or change the role: ",
+                    Step.on(name, "config set", "cluster.role=auto"));
         }
         return "the arbiter " + name + " is the leader until an ordinary voter is healthy and has caught up.";
     }

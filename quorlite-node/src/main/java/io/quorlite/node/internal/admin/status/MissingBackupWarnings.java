@@ -1,5 +1,7 @@
 package io.quorlite.node.internal.admin.status;
 
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.datastore.SystemRecords;
 import io.quorlite.node.internal.admin.api.ClusterStatus.Warning;
 import io.quorlite.node.internal.data.backup.BackupSettings;
@@ -48,9 +50,12 @@ public final class MissingBackupWarnings {
                 && (state == null || state.uploader() == null)) {
             warnings.add(new Warning(
                     "W-SQL-NO-BACKUP",
-                    "the SQL databases have no automatic backup, and 'etcdctl snapshot save' omits them."
-                            + " To schedule backups: node-agent backup schedule on\n"
-                            + "If you create backups yourself, end this warning: node-agent backup schedule off"));
+                    Advice.of(
+                            "the SQL databases have no automatic backup, and 'etcdctl snapshot save' omits them."
+                                    + " To schedule backups: ",
+                            Step.of("backup schedule", "on"),
+                            "\n" + "If you create backups yourself, end this warning: ",
+                            Step.of("backup schedule", "off"))));
         }
         return warnings;
     }

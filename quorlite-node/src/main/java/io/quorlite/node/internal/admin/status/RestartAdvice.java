@@ -1,6 +1,7 @@
 package io.quorlite.node.internal.admin.status;
 
-import io.quorlite.internal.support.Suggestion;
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.node.internal.admin.api.ClusterStatus;
 import io.quorlite.node.internal.admin.api.ClusterStatus.Quorum;
 import io.quorlite.node.internal.admin.api.MemberState;
@@ -8,7 +9,7 @@ import io.quorlite.node.internal.admin.api.MemberStatus;
 import io.quorlite.node.internal.admin.api.NodeRecord;
 import io.quorlite.node.internal.admin.api.NodeStatus;
 import io.quorlite.node.internal.admin.status.ClusterSummary.KnownMember;
-import java.util.ArrayList;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +33,7 @@ final class RestartAdvice {
     }
 
     /** Returns the message for a cluster that has a quorum without the named nodes. */
-    String nodesDown(List<String> down, Quorum quorum) {
+    CharSequence nodesDown(List<String> down, Quorum quorum) {
         int spare = quorum.healthy() - quorum.needed();
         String names = String.join(", ", down);
         String consequence = quorum.healthy() == quorum.voters()
@@ -40,9 +41,11 @@ final class RestartAdvice {
                 : spare == 0
                         ? "losing one more node stops writes."
                         : "losing " + (spare + 1) + " more voters stops writes.";
-        return consequence + " Start " + names + startCommands(down) + ". Only if " + down.get(0)
-                + " is permanently lost, remove and replace it: node-agent remove-node "
-                + Suggestion.quoted(down.get(0));
+        return Advice.of(
+                consequence + " Start " + names,
+                startCommands(down),
+                ". Only if " + down.get(0) + " is permanently lost, remove and replace it: ",
+                Step.of("remove-node", Step.quoted(down.get(0))));
     }
 
     /**
@@ -50,7 +53,7 @@ final class RestartAdvice {
      *
      * @param cause a partial failure that may prevent an election, or null
      */
-    String noLeader(List<MemberStatus> members, Quorum quorum, @Nullable String cause) {
+    CharSequence noLeader(List<MemberStatus> members, Quorum quorum, @Nullable String cause) {
         List<MemberStatus> voters =
                 members.stream().filter(member -> !member.learner()).toList();
         String reachable = voters.stream()
@@ -65,27 +68,35 @@ final class RestartAdvice {
                 .filter(member -> member.state() == MemberState.DOWN)
                 .map(MemberStatus::name)
                 .toList();
-        return ClusterStatus.NO_LEADER + ": " + quorum.healthy() + " of " + quorum.voters() + " voters reachable"
-                + (reachable.isEmpty() ? "" : " (" + reachable + ")") + "."
-                + (!unreachable.isEmpty()
-                        ? " Not reachable: " + unreachable + "."
-                        : cause == null ? " An election is in progress." : "")
-                + forgottenWrites(voters, quorum)
-                + (quorum.holds()
+        return Advice.of(
+                ClusterStatus.NO_LEADER + ": " + quorum.healthy() + " of " + quorum.voters() + " voters reachable"
+                        + (reachable.isEmpty() ? "" : " (" + reachable + ")") + "."
+                        + (!unreachable.isEmpty()
+                                ? " Not reachable: " + unreachable + "."
+                                : cause == null ? " An election is in progress." : ""),
+                forgottenWrites(voters, quorum),
+                quorum.holds()
                         ? ""
-                        : " Start or reconnect them" + startCommands(down) + "."
-                                + (quorum.healthy() == 1
-                                        ? " If their addresses have changed, see: node-agent help recover set-addresses."
-                                        : "")
-                                + " Only if they are permanently lost, see: node-agent help recover")
-                + (cause == null ? "" : " " + cause + ".");
+                        : Advice.of(
+                                " Start or reconnect them",
+                                startCommands(down),
+                                ".",
+                                quorum.healthy() == 1
+                                        ? Advice.of(
+                                                " If their addresses have changed, see: ",
+                                                Step.of("help", "recover set-addresses"),
+                                                ".")
+                                        : "",
+                                " Only if they are permanently lost, see: ",
+                                Step.of("help", "recover")),
+                (cause == null ? "" : " " + cause + "."));
     }
 
     /**
      * Returns why the other voters wait for a voter that has applied entries which a quorum lacks, or an empty string
      * if there is no such voter. Raft rules that state out, unless disks were rolled back.
      */
-    private String forgottenWrites(List<MemberStatus> voters, Quorum quorum) {
+    private CharSequence forgottenWrites(List<MemberStatus> voters, Quorum quorum) {
         List<NodeStatus> responding = statuses.stream()
                 .filter(status -> voters.stream().anyMatch(voter -> voter.id().equals(status.id())))
                 .toList();
@@ -95,24 +106,29 @@ final class RestartAdvice {
                             other.position().lastIndex() < ahead.position().appliedIndex())
                     .count();
             if (lacking >= quorum.needed()) {
-                return " " + ahead.name() + " has committed writes that a quorum has lost, probably in a rollback of"
-                        + " disks, so the others wait for " + ahead.name() + " to lead. If it cannot, stop the others"
-                        + " first, because they would continue without those writes. Then run: "
-                        + Suggestion.on(ahead.name(), "recover");
+                return Advice.of(
+                        " " + ahead.name() + " has committed writes that a quorum has lost, probably in a rollback of"
+                                + " disks, so the others wait for " + ahead.name()
+                                + " to lead. If it cannot, stop the others"
+                                + " first, because they would continue without those writes. Then run: ",
+                        Step.on(ahead.name(), "recover"));
             }
         }
         return "";
     }
 
     /** Returns a colon and the commands that start the nodes, or an empty string if no node has such a command. */
-    private String startCommands(List<String> names) {
-        List<String> commands = new ArrayList<>();
+    private CharSequence startCommands(List<String> names) {
+        Advice commands = Advice.of();
         for (String name : names) {
             String directory = directories.get(name);
             if (directory != null) {
-                commands.add(Suggestion.on(name, "start --data-dir " + Suggestion.quoted(directory)));
+                commands = Advice.of(
+                        commands,
+                        commands.isEmpty() ? ": " : "; ",
+                        Step.on(name, "start").in(Path.of(directory)));
             }
         }
-        return commands.isEmpty() ? "" : ": " + String.join("; ", commands);
+        return commands;
     }
 }

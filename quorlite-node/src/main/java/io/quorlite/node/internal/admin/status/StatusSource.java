@@ -80,7 +80,7 @@ public final class StatusSource implements AutoCloseable {
     private final List<Supplier<List<ClusterStatus.Warning>>> warningSources = new CopyOnWriteArrayList<>();
     private volatile Supplier<@Nullable Boolean> scheduledBackups = () -> null;
     private volatile ReachedLimits reached = new ReachedLimits(System::nanoTime);
-    private volatile Supplier<String> salvage = () -> NodeStatus.Corruption.BY_COMMAND;
+    private volatile Supplier<String> salvage = () -> NodeStatus.Corruption.BY_COMMAND.text();
     private volatile boolean serving;
 
     /** Queries another member's status through its peer port. Blocks. */
@@ -188,7 +188,7 @@ public final class StatusSource implements AutoCloseable {
     public void adviseFor(DataFolder folder) {
         salvage = () -> SalvageRequest.ifNeededIn(folder)
                 .map(SalvageRequest::instructions)
-                .orElse(NodeStatus.Corruption.BY_COMMAND);
+                .orElse(NodeStatus.Corruption.BY_COMMAND.text());
     }
 
     /** Adds a source of warnings, such as the node's launcher. */

@@ -1,5 +1,8 @@
 package io.quorlite.node.internal.cluster.join;
 
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Pem;
+import io.quorlite.common.internal.Step;
 import io.quorlite.datastore.SystemRecords;
 import io.quorlite.datastore.internal.MembershipControl;
 import io.quorlite.datastore.internal.Role;
@@ -7,8 +10,6 @@ import io.quorlite.datastore.internal.VersionView;
 import io.quorlite.internal.membership.ExpectedMembers;
 import io.quorlite.internal.membership.roles.MemberAttributes;
 import io.quorlite.internal.support.Loggers;
-import io.quorlite.internal.support.Suggestion;
-import io.quorlite.jdbc.session.internal.Pem;
 import io.quorlite.members.ExpectedMember;
 import io.quorlite.members.Release;
 import io.quorlite.mvcc.Bytes;
@@ -21,7 +22,7 @@ import io.quorlite.node.internal.cluster.pki.LeafIdentity;
 import io.quorlite.node.internal.cluster.pki.RenewalSettings;
 import io.quorlite.node.internal.cluster.pki.Revocations;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.records.DatastoreWaits;
 import io.quorlite.node.internal.support.records.RecordJson;
 import io.quorlite.system.SystemRecord;
@@ -126,7 +127,7 @@ public final class Admissions {
         long nowNanos = System.nanoTime();
         if (rateLimiter.isExceeded(from, nowNanos)) {
             throw new AgentException(
-                    ExitCode.TOKEN,
+                    ErrorKind.TOKEN,
                     "TOO_MANY_TRIES",
                     "Too many invalid join tokens from " + from + ". Wait a second, then retry.",
                     "");
@@ -141,7 +142,7 @@ public final class Admissions {
             }
         }
         throw new AgentException(
-                ExitCode.TIMEOUT,
+                ErrorKind.TIMEOUT,
                 "BUSY",
                 "Too many nodes are joining at the same time; nothing was changed.",
                 "Retry the join.");
@@ -150,7 +151,7 @@ public final class Admissions {
     private void requireLeading() {
         if (state.leaderId() != state.memberId()) {
             throw new AgentException(
-                    ExitCode.NO_LEADER,
+                    ErrorKind.NO_LEADER,
                     "NOT_LEADER",
                     "This node is not the leader, and only the leader can admit new nodes.",
                     "");
@@ -218,10 +219,10 @@ public final class Admissions {
         rateLimiter.wrong(from, nowNanos);
         LOG.warn("rejected a join request from {}: invalid token with ID {}", from, request.tokenId());
         return new AgentException(
-                ExitCode.TOKEN,
+                ErrorKind.TOKEN,
                 "TOKEN_UNKNOWN",
                 "The join token " + request.tokenId() + " is unknown to this cluster, or its secret is wrong.",
-                "Create a new token: " + Suggestion.on("a member", "add-node"));
+                Advice.of("Create a new token: ", Step.on("a member", "add-node")));
     }
 
     /**
@@ -249,7 +250,7 @@ public final class Admissions {
 
     private static AgentException cannotSign(Exception e) {
         return new AgentException(
-                ExitCode.INTERNAL_ERROR, "CANNOT_SIGN", "This node cannot issue certificates: " + e.getMessage(), "");
+                ErrorKind.INTERNAL_ERROR, "CANNOT_SIGN", "This node cannot issue certificates: " + e.getMessage(), "");
     }
 
     private Issue issue(KeyEncryptionKey kek, CheckedRequest request, long memberId) {

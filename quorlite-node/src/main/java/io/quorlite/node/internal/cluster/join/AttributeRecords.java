@@ -3,7 +3,7 @@ package io.quorlite.node.internal.cluster.join;
 import io.quorlite.datastore.SystemRecords;
 import io.quorlite.internal.membership.roles.MemberAttributes;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.records.DatastoreWaits;
 import io.quorlite.system.SystemRecord;
 import io.quorlite.system.SystemTxn;
@@ -56,7 +56,7 @@ public final class AttributeRecords {
             }
         }
         throw new AgentException(
-                ExitCode.CONFLICT,
+                ErrorKind.CONFLICT,
                 "BUSY",
                 "Cannot update the node's attributes because of repeated concurrent changes; try again.",
                 "");

@@ -7,7 +7,7 @@ import io.quorlite.node.internal.cluster.pki.SpkiPin;
 import io.quorlite.node.internal.cluster.token.TokenId;
 import io.quorlite.node.internal.cluster.token.TokenSecret;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.replication.PeerAddress;
 import java.security.PublicKey;
 import java.security.cert.CertificateException;
@@ -86,7 +86,7 @@ record CheckedRequest(
                     request.arbiter());
         } catch (IllegalArgumentException | CertificateException e) {
             throw new AgentException(
-                    ExitCode.USAGE, "BAD_REQUEST", "The join request is malformed: " + e.getMessage(), "");
+                    ErrorKind.USAGE, "BAD_REQUEST", "The join request is malformed: " + e.getMessage(), "");
         }
     }
 

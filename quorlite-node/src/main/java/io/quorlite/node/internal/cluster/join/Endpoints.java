@@ -1,13 +1,14 @@
 package io.quorlite.node.internal.cluster.join;
 
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
+import io.quorlite.common.internal.TlsContexts;
 import io.quorlite.internal.support.CertificateDates;
 import io.quorlite.internal.support.DaemonThreads;
-import io.quorlite.internal.support.Suggestion;
-import io.quorlite.jdbc.session.internal.TlsContexts;
 import io.quorlite.node.internal.cluster.pki.SpkiPin;
 import io.quorlite.node.internal.cluster.token.JoinToken;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.http.Connections;
 import io.quorlite.replication.PeerAddress;
 import java.io.EOFException;
@@ -101,7 +102,7 @@ final class Endpoints {
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new AgentException(ExitCode.INTERRUPTED, "interrupted while connecting");
+            throw new AgentException(ErrorKind.INTERRUPTED, "interrupted while connecting");
         } finally {
             connecting.closeLosers();
         }
@@ -158,7 +159,7 @@ final class Endpoints {
             return new Attempt(new Connected(endpoint, socket), null);
         } catch (IOException | RuntimeException e) {
             AgentException error = connectError(endpoint, trust, e);
-            boolean retry = number < HANDSHAKES_MAX && error.exitCode() == ExitCode.UNREACHABLE && wasClosed(e);
+            boolean retry = number < HANDSHAKES_MAX && error.kind() == ErrorKind.UNREACHABLE && wasClosed(e);
             return retry ? attempt(endpoint, number + 1) : new Attempt(null, error);
         }
     }
@@ -176,23 +177,23 @@ final class Endpoints {
     private AgentException connectError(PeerAddress endpoint, PinnedTrust trust, Exception failure) {
         if (trust.presented().isPresent() && !trust.sawPin()) {
             return new AgentException(
-                    ExitCode.IDENTITY,
+                    ErrorKind.IDENTITY,
                     "WRONG_CA",
                     endpoint + " presented CA " + trust.presented().get().brief() + ", but the token expects "
                             + pins.stream().map(SpkiPin::brief).collect(Collectors.joining(" or "))
                             + ". The connection may have been intercepted, or the cluster CA was replaced. Nothing was sent.",
-                    "If the CA was replaced, create a new token: " + Suggestion.on("a member", "add-node"));
+                    Advice.of("If the CA was replaced, create a new token: ", Step.on("a member", "add-node")));
         }
         if (trust.presented().isPresent() && !isBroken(failure)) {
             return new AgentException(
-                    ExitCode.IDENTITY,
+                    ErrorKind.IDENTITY,
                     "TLS",
                     endpoint + " presented a certificate that is not valid: " + certificateProblem(failure)
                             + ". Nothing was sent.",
                     "");
         }
         return new AgentException(
-                ExitCode.UNREACHABLE, "UNREACHABLE", endpoint + " (" + Connections.reason(failure) + ")", "");
+                ErrorKind.UNREACHABLE, "UNREACHABLE", endpoint + " (" + Connections.reason(failure) + ")", "");
     }
 
     /**
@@ -222,7 +223,7 @@ final class Endpoints {
 
     private AgentException mostRelevantError(List<AgentException> errors) {
         for (AgentException error : errors) {
-            if (error.exitCode() == ExitCode.IDENTITY) {
+            if (error.kind() == ErrorKind.IDENTITY) {
                 return error;
             }
         }
@@ -232,9 +233,9 @@ final class Endpoints {
                         .map(error -> String.valueOf(error.getMessage()))
                         .collect(Collectors.joining(", "));
         return new AgentException(
-                ExitCode.UNREACHABLE,
+                ErrorKind.UNREACHABLE,
                 "UNREACHABLE",
                 "No member is reachable at the addresses in the token: " + each + ".",
-                "Check the network, and that a member is running: " + Suggestion.on("a member", "status"));
+                Advice.of("Check the network, and that a member is running: ", Step.on("a member", "status")));
     }
 }

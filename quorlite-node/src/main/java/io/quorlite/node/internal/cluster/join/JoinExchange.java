@@ -1,11 +1,12 @@
 package io.quorlite.node.internal.cluster.join;
 
-import io.quorlite.internal.support.Suggestion;
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.node.internal.cluster.join.Endpoints.Connected;
 import io.quorlite.node.internal.cluster.token.JoinToken;
 import io.quorlite.node.internal.host.config.DurationText;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.http.AdminResponse;
 import io.quorlite.node.internal.support.http.Connections;
 import io.quorlite.node.internal.support.http.Json;
@@ -52,7 +53,7 @@ public final class JoinExchange {
     /**
      * Sends the join request, retrying until it is granted, is rejected or times out.
      *
-     * @throws AgentException with the cluster's error or the reason for getting no response; {@link ExitCode#TIMEOUT}
+     * @throws AgentException with the cluster's error or the reason for getting no response; {@link ErrorKind#TIMEOUT}
      *     means that the node may have been admitted
      */
     public JoinGrant send(Requests requests, Duration timeout) {
@@ -65,15 +66,15 @@ public final class JoinExchange {
             } catch (AgentException e) {
                 error = e;
             }
-            unknown = error.exitCode() == ExitCode.TIMEOUT ? error : unknown;
+            unknown = error.kind() == ErrorKind.TIMEOUT ? error : unknown;
             // If an earlier attempt had an unknown outcome, keep retrying even though no member is reachable now: the
             // cluster may already have admitted this node.
-            boolean retry = error.exitCode() == ExitCode.TIMEOUT
-                    || error.exitCode() == ExitCode.NO_LEADER
+            boolean retry = error.kind() == ErrorKind.TIMEOUT
+                    || error.kind() == ErrorKind.NO_LEADER
                     || error.code().equals("BUSY") // conflict with other nodes that are joining concurrently
-                    || (error.exitCode() == ExitCode.UNREACHABLE && unknown != null);
+                    || (error.kind() == ErrorKind.UNREACHABLE && unknown != null);
             if (!retry) {
-                throw error.exitCode() == ExitCode.UNREACHABLE ? expired().orElse(error) : error;
+                throw error.kind() == ErrorKind.UNREACHABLE ? expired().orElse(error) : error;
             }
             if (System.nanoTime() - deadlineNanos > -TimeUnit.MILLISECONDS.toNanos(RETRY_MILLIS)) {
                 throw unknown != null ? unknown : error;
@@ -92,10 +93,13 @@ public final class JoinExchange {
             return Optional.empty();
         }
         return Optional.of(new AgentException(
-                ExitCode.TOKEN,
+                ErrorKind.TOKEN,
                 "TOKEN_EXPIRED",
-                "Token " + token.id() + " expired " + DurationText.format(Duration.between(token.expires(), now))
-                        + " ago. Create a new one: " + Suggestion.on("a member", "add-node"),
+                Advice.of(
+                        "Token " + token.id() + " expired "
+                                + DurationText.format(Duration.between(token.expires(), now))
+                                + " ago. Create a new one: ",
+                        Step.on("a member", "add-node")),
                 "No member was reachable, so the token's expiry was checked against this host's clock, which reads "
                         + now.truncatedTo(ChronoUnit.SECONDS) + "."));
     }
@@ -113,7 +117,7 @@ public final class JoinExchange {
 
     private static AgentException unknown(String reason) {
         return new AgentException(
-                ExitCode.TIMEOUT,
+                ErrorKind.TIMEOUT,
                 "OUTCOME_UNKNOWN",
                 "The connection was lost before the cluster responded (" + reason
                         + "); this node may already have been admitted.",
@@ -144,7 +148,7 @@ public final class JoinExchange {
             TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new AgentException(ExitCode.INTERRUPTED, "interrupted while joining");
+            throw new AgentException(ErrorKind.INTERRUPTED, "interrupted while joining");
         }
     }
 }

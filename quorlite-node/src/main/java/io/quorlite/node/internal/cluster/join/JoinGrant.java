@@ -2,8 +2,8 @@ package io.quorlite.node.internal.cluster.join;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorlite.common.internal.Pem;
 import io.quorlite.datastore.DatastoreConfig.Invitation;
-import io.quorlite.jdbc.session.internal.Pem;
 import io.quorlite.node.internal.cluster.pki.KeyEncryptionKey;
 import io.quorlite.node.internal.cluster.pki.NodeSecurity;
 import java.io.IOException;

@@ -1,5 +1,7 @@
 package io.quorlite.node.internal.cluster.join;
 
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.datastore.SystemRecords;
 import io.quorlite.datastore.internal.Role;
 import io.quorlite.mvcc.Bytes;
@@ -11,7 +13,7 @@ import io.quorlite.node.internal.cluster.token.JoinToken;
 import io.quorlite.node.internal.cluster.token.TokenId;
 import io.quorlite.node.internal.cluster.token.TokenSecret;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.records.DatastoreWaits;
 import io.quorlite.node.internal.support.records.RecordJson;
 import io.quorlite.replication.PeerAddress;
@@ -91,11 +93,11 @@ public final class JoinTokens {
         public CreateRequest {
             if (ttl.compareTo(Duration.ofSeconds(1)) < 0 || ttl.compareTo(TTL_MAX) > 0) {
                 throw new AgentException(
-                        ExitCode.USAGE, "A token's TTL must be between 1 second and " + TTL_MAX.toDays() + " days.");
+                        ErrorKind.USAGE, "A token's TTL must be between 1 second and " + TTL_MAX.toDays() + " days.");
             }
             if (uses < 1 || uses > USES_MAX) {
                 throw new AgentException(
-                        ExitCode.USAGE,
+                        ErrorKind.USAGE,
                         "A token's number of uses must be between 1 and " + USES_MAX + ", not " + uses + ".");
             }
             if (name != null) {
@@ -103,11 +105,11 @@ public final class JoinTokens {
             }
             if (description.length() > TEXT_LENGTH_MAX || createdBy.length() > TEXT_LENGTH_MAX) {
                 throw new AgentException(
-                        ExitCode.USAGE,
+                        ErrorKind.USAGE,
                         "A token's description must be at most " + TEXT_LENGTH_MAX + " characters long.");
             }
             if (description.chars().anyMatch(Character::isISOControl)) {
-                throw new AgentException(ExitCode.USAGE, "A token's description must not contain control characters.");
+                throw new AgentException(ErrorKind.USAGE, "A token's description must not contain control characters.");
             }
         }
     }
@@ -121,10 +123,12 @@ public final class JoinTokens {
     public JoinToken create(CreateRequest request, List<PeerAddress> endpoints) {
         if (endpoints.isEmpty()) {
             throw new AgentException(
-                    ExitCode.CONFLICT,
+                    ErrorKind.CONFLICT,
                     "NO_ADMIN_ADDRESS",
                     "Cannot create a join token: no member has an admin address that other hosts can reach.",
-                    "Set one on this node, then restart the node: node-agent config set listen.admin=HOST:2382");
+                    Advice.of(
+                            "Set one on this node, then restart the node: ",
+                            Step.of("config set", "listen.admin=HOST:2382")));
         }
         Instant now = clock.instant();
         List<Change> changes = new ArrayList<>(expiredDeletions(now));
@@ -140,7 +144,7 @@ public final class JoinTokens {
                 return token;
             }
         }
-        throw new AgentException(ExitCode.INTERNAL_ERROR, "cannot generate an unused token ID");
+        throw new AgentException(ErrorKind.INTERNAL_ERROR, "cannot generate an unused token ID");
     }
 
     private JoinToken generate(CreateRequest request, List<PeerAddress> endpoints, Instant now) {
@@ -148,10 +152,10 @@ public final class JoinTokens {
                 .trusted().stream().limit(JoinToken.PINS_MAX).map(SpkiPin::of).toList();
         if (pins.isEmpty()) {
             throw new AgentException(
-                    ExitCode.CONFLICT,
+                    ErrorKind.CONFLICT,
                     "PLAIN_TEXT",
                     "This cluster has no certificate authority (CA), so nodes cannot join it securely.",
-                    "Create a cluster with a CA: node-agent init");
+                    Advice.of("Create a cluster with a CA: ", Step.of("init")));
         }
         return JoinToken.generate(
                 random,
@@ -212,12 +216,15 @@ public final class JoinTokens {
                         || (!token.isUsable(now) && token.uses().stream().allMatch(use -> use.at() < retrySeconds)))
                 .min(Comparator.comparingLong(TokenRecord::createdAt))
                 .map(token -> new Change(TokenRecord.RECORDS + token.id(), null))
-                .orElseThrow(
-                        () -> new AgentException(
-                                ExitCode.CONFLICT,
-                                "TOO_MANY_TOKENS",
-                                "The cluster has reached its limit of " + TOKENS_MAX + " join tokens.",
-                                "Revoke a token that you no longer need: node-agent token list, then node-agent token revoke ID"));
+                .orElseThrow(() -> new AgentException(
+                        ErrorKind.CONFLICT,
+                        "TOO_MANY_TOKENS",
+                        "The cluster has reached its limit of " + TOKENS_MAX + " join tokens.",
+                        Advice.of(
+                                "Revoke a token that you no longer need: ",
+                                Step.of("token list"),
+                                ", then ",
+                                Step.of("token revoke", "ID"))));
     }
 
     /** Returns all stored tokens, newest first. */
@@ -254,10 +261,10 @@ public final class JoinTokens {
 
     private static AgentException unknown(TokenId id) {
         return new AgentException(
-                ExitCode.CONFLICT,
+                ErrorKind.CONFLICT,
                 "TOKEN_NOT_FOUND",
                 "There is no token " + id + ".",
-                "To list the tokens: node-agent token list");
+                Advice.of("To list the tokens: ", Step.of("token list")));
     }
 
     /** A decoded token together with the system record that it was read from, for conditional updates. */

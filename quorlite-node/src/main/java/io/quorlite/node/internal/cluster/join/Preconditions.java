@@ -1,14 +1,15 @@
 package io.quorlite.node.internal.cluster.join;
 
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.datastore.SystemRecords;
 import io.quorlite.datastore.internal.MembershipControl;
 import io.quorlite.datastore.internal.Role;
 import io.quorlite.datastore.internal.VersionView;
-import io.quorlite.internal.support.Suggestion;
 import io.quorlite.members.Release;
 import io.quorlite.node.internal.host.config.DurationText;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.MemberProgress;
 import java.time.Duration;
@@ -79,7 +80,7 @@ final class Preconditions {
 
     private void requireUsableToken(TokenRecord token, long memberId, CheckedRequest request) {
         Instant now = clock.instant();
-        String newTokenHint = " Create a new one: " + Suggestion.on("a member", "add-node");
+        CharSequence newTokenHint = Advice.of(" Create a new one: ", Step.on("a member", "add-node"));
         if (memberId != 0 && !token.isRevoked()) {
             return; // the node was already admitted with this token
         }
@@ -88,16 +89,18 @@ final class Preconditions {
             requireClock(request.clockMillis());
             Duration ago = Duration.between(Instant.ofEpochSecond(token.notAfter()), now);
             throw new AgentException(
-                    ExitCode.TOKEN,
+                    ErrorKind.TOKEN,
                     "TOKEN_EXPIRED",
-                    "Token " + token.id() + " expired " + DurationText.format(ago) + " ago." + newTokenHint,
+                    Advice.of("Token " + token.id() + " expired " + DurationText.format(ago) + " ago.", newTokenHint),
                     "");
         }
         if (token.isRevoked()) {
             throw new AgentException(
-                    ExitCode.TOKEN,
+                    ErrorKind.TOKEN,
                     "TOKEN_REVOKED",
-                    "Token " + token.id() + " was revoked at " + timeOfDay(token.revokedAt()) + "." + newTokenHint,
+                    Advice.of(
+                            "Token " + token.id() + " was revoked at " + timeOfDay(token.revokedAt()) + ".",
+                            newTokenHint),
                     "");
         }
         if (token.uses().size() >= token.maxUses()) {
@@ -105,7 +108,7 @@ final class Preconditions {
         }
         if (token.name() != null && !token.name().equals(request.name())) {
             throw new AgentException(
-                    ExitCode.TOKEN,
+                    ErrorKind.TOKEN,
                     "TOKEN_NAME",
                     "Token " + token.id() + " is restricted to the node name " + token.name()
                             + ", but this node is named " + request.name() + ".",
@@ -113,16 +116,18 @@ final class Preconditions {
         }
     }
 
-    private static AgentException used(TokenRecord token, String newTokenHint) {
+    private static AgentException used(TokenRecord token, CharSequence newTokenHint) {
         TokenRecord.Use last = token.uses().get(token.uses().size() - 1);
         String by = last.name() + " (" + last.address() + ") at " + timeOfDay(last.at());
         return new AgentException(
-                ExitCode.TOKEN,
+                ErrorKind.TOKEN,
                 "TOKEN_USED",
                 token.maxUses() == 1
-                        ? "Token " + token.id() + " was already used by " + by + "." + newTokenHint
-                        : "Token " + token.id() + " was already used " + token.maxUses() + " times, last by " + by + "."
-                                + newTokenHint,
+                        ? Advice.of("Token " + token.id() + " was already used by " + by + ".", newTokenHint)
+                        : Advice.of(
+                                "Token " + token.id() + " was already used " + token.maxUses() + " times, last by " + by
+                                        + ".",
+                                newTokenHint),
                 "");
     }
 
@@ -133,7 +138,7 @@ final class Preconditions {
     private void requireVersion(String theirs) {
         if (!Versions.areCompatible(theirs, version)) {
             throw new AgentException(
-                    ExitCode.VERSION_SKEW,
+                    ErrorKind.VERSION_SKEW,
                     "VERSION_SKEW",
                     "Version " + theirs + " cannot join a cluster of version " + version
                             + ": versions may differ by at most one minor version.",
@@ -145,7 +150,7 @@ final class Preconditions {
                 .orElse(0);
         if (minors < 0 || minors > 1) {
             throw new AgentException(
-                    ExitCode.VERSION_SKEW,
+                    ErrorKind.VERSION_SKEW,
                     "VERSION_SKEW",
                     "Version " + theirs + " cannot join a cluster of version " + cluster
                             + (minors < 0
@@ -153,7 +158,7 @@ final class Preconditions {
                                     : ": the cluster's upgrade has not been finalized yet."),
                     minors < 0
                             ? "Install node-agent " + version + " on this host."
-                            : "Finalize the upgrade first: " + Suggestion.on("a member", "upgrade finalize"));
+                            : Advice.of("Finalize the upgrade first: ", Step.on("a member", "upgrade finalize")));
         }
     }
 
@@ -161,11 +166,11 @@ final class Preconditions {
         Role role = token.role();
         if (role != null && role != Role.VOTER) {
             throw new AgentException(
-                    ExitCode.TOKEN,
+                    ErrorKind.TOKEN,
                     "TOKEN_ROLE",
                     "Token " + token.id() + " is for a " + role.name().toLowerCase(Locale.ROOT)
                             + ", but an arbiter is a voter.",
-                    "Create a token without --role: " + Suggestion.on("a member", "add-node"));
+                    Advice.of("Create a token without --role: ", Step.on("a member", "add-node")));
         }
     }
 
@@ -183,21 +188,23 @@ final class Preconditions {
     }
 
     private static void requireNoConflict(CheckedRequest request, String name, String address, String whose) {
-        String hint = whose.equals("a member")
-                ? "Choose another name or address. If that member is permanently gone, remove it first: "
-                        + Suggestion.on("a member", "remove-node " + name)
-                : "Choose another name or address, or wait until the other node's join has completed or timed out. To cancel that join: "
-                        + Suggestion.on("a member", "remove-node " + name);
+        CharSequence hint = whose.equals("a member")
+                ? Advice.of(
+                        "Choose another name or address. If that member is permanently gone, remove it first: ",
+                        Step.on("a member", "remove-node", name))
+                : Advice.of(
+                        "Choose another name or address, or wait until the other node's join has completed or timed out. To cancel that join: ",
+                        Step.on("a member", "remove-node", name));
         if (name.equals(request.name())) {
             throw new AgentException(
-                    ExitCode.CONFLICT,
+                    ErrorKind.CONFLICT,
                     "NAME_TAKEN",
                     "The name " + name + " is taken by " + whose + " (" + address + ").",
                     hint);
         }
         if (address.equals(request.peerAddress().toString())) {
             throw new AgentException(
-                    ExitCode.CONFLICT,
+                    ErrorKind.CONFLICT,
                     "ADDRESS_TAKEN",
                     "The address " + address + " is taken by " + whose + ", " + name + ".",
                     hint);
@@ -222,11 +229,11 @@ final class Preconditions {
         }
         if (2 * reachable.size() <= voters.size()) {
             throw new AgentException(
-                    ExitCode.NO_LEADER,
+                    ErrorKind.NO_LEADER,
                     "NO_QUORUM",
                     "No quorum: " + reachable.size() + " of " + voters.size() + " voters reachable ("
                             + String.join(", ", reachable) + "). Not reachable: " + String.join(", ", missing) + ".",
-                    "Restore the unreachable nodes first. For details: " + Suggestion.on("a member", "status"));
+                    Advice.of("Restore the unreachable nodes first. For details: ", Step.on("a member", "status")));
         }
     }
 
@@ -234,7 +241,7 @@ final class Preconditions {
         long ahead = theirMillis - clock.millis();
         if (Math.abs(ahead) >= CLOCK_SKEW_MILLIS_MAX) {
             throw new AgentException(
-                    ExitCode.PREFLIGHT,
+                    ErrorKind.PREFLIGHT,
                     "CLOCK_SKEW",
                     "This host's clock is " + DurationText.format(Duration.ofMillis(Math.abs(ahead)))
                             + (ahead > 0 ? " ahead of" : " behind")
@@ -247,7 +254,7 @@ final class Preconditions {
         long needed = state.databaseBytes() + DISK_SPARE_BYTES;
         if (freeBytes < needed) {
             throw new AgentException(
-                    ExitCode.NO_SPACE,
+                    ErrorKind.NO_SPACE,
                     "NO_DISK_SPACE",
                     "The cluster's data needs " + (needed >> 20)
                             + " MiB, but the disk of this host's data directory has only " + (freeBytes >> 20)

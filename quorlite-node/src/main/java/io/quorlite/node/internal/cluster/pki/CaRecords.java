@@ -1,7 +1,7 @@
 package io.quorlite.node.internal.cluster.pki;
 
+import io.quorlite.common.internal.Pem;
 import io.quorlite.datastore.SystemRecords;
-import io.quorlite.jdbc.session.internal.Pem;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.node.internal.support.records.RecordJson;
 import io.quorlite.system.SystemRecord;

@@ -1,7 +1,7 @@
 package io.quorlite.node.internal.cluster.pki;
 
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.server.internal.access.CallerRole;
 import java.util.Arrays;
 import java.util.List;
@@ -44,7 +44,7 @@ public enum CertificateRole {
     public static CertificateRole ofExternal(String source, String word) {
         return of(word).filter(role -> role != NODE)
                 .orElseThrow(() -> new AgentException(
-                        ExitCode.USAGE, source + " must be client, metrics or admin, not '" + word + "'"));
+                        ErrorKind.USAGE, source + " must be client, metrics or admin, not '" + word + "'"));
     }
 
     static Optional<CertificateRole> of(String word) {

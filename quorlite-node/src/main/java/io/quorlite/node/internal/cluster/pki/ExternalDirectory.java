@@ -1,9 +1,9 @@
 package io.quorlite.node.internal.cluster.pki;
 
+import io.quorlite.common.internal.Pem;
 import io.quorlite.internal.storage.files.DurableFile;
-import io.quorlite.jdbc.session.internal.Pem;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -86,14 +86,14 @@ public final class ExternalDirectory {
         }
         if (!Files.isDirectory(directory)) {
             throw new AgentException(
-                    ExitCode.CONFLICT, "FILE_EXISTS", directory + " is not a directory.", "Choose another path.");
+                    ErrorKind.CONFLICT, "FILE_EXISTS", directory + " is not a directory.", "Choose another path.");
         }
         try (Stream<Path> entries = Files.list(directory)) {
             Path other =
                     entries.filter(entry -> !isOwn(entry)).sorted().findFirst().orElse(null);
             if (other != null) {
                 throw new AgentException(
-                        ExitCode.CONFLICT,
+                        ErrorKind.CONFLICT,
                         "FILE_EXISTS",
                         directory + " contains " + other.getFileName() + ", but the directory of this " + role.label()
                                 + " certificate may contain only the regular files " + CA_FILE + ", " + role.label()

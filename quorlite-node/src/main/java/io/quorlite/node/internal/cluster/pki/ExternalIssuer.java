@@ -1,9 +1,11 @@
 package io.quorlite.node.internal.cluster.pki;
 
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.datastore.SystemRecords;
 import io.quorlite.node.internal.cluster.pki.IssuedCertificate.External;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.records.DatastoreWaits;
 import io.quorlite.system.SystemTxn;
 import java.io.IOException;
@@ -89,7 +91,7 @@ public final class ExternalIssuer {
         ExternalCertificates external = new ExternalCertificates(records);
         if (external.isRevoked(serial)) {
             throw new AgentException(
-                    ExitCode.REFUSED_UNSAFE,
+                    ErrorKind.REFUSED_UNSAFE,
                     "REVOKED",
                     "Refused: the certificate " + serial
                             + " was revoked, and a renewal would restore its holder's access.",
@@ -105,7 +107,7 @@ public final class ExternalIssuer {
                         .count();
         if (unexpired >= UNEXPIRED_MAX) {
             throw new AgentException(
-                    ExitCode.CONFLICT,
+                    ErrorKind.CONFLICT,
                     "TOO_MANY_CERTIFICATES",
                     "Cannot issue another certificate: " + unexpired + " have not expired yet, including revoked and"
                             + " replaced ones, and the limit is " + UNEXPIRED_MAX + ".",
@@ -123,17 +125,17 @@ public final class ExternalIssuer {
         Optional<ClusterCa> found =
                 pin.isEmpty() ? Optional.empty() : authorities.decryptCa(pin.get(), directory.keyEncryptionKeys());
         ClusterCa ca = found.orElseThrow(() -> new AgentException(
-                ExitCode.CONFLICT,
+                ErrorKind.CONFLICT,
                 "NO_CA_KEY",
                 "Cannot issue a certificate: this node cannot decrypt the CA private key with the keys in pki/.",
                 "Retry in a moment, or use another node."));
         Instant end = ca.certificate().getNotAfter().toInstant();
         if (!end.isAfter(now)) {
             throw new AgentException(
-                    ExitCode.CONFLICT,
+                    ErrorKind.CONFLICT,
                     "CA_EXPIRED",
                     "Cannot issue a certificate: the cluster's CA expired at " + end + ".",
-                    "Replace the CA first: node-agent certs rotate-ca");
+                    Advice.of("Replace the CA first: ", Step.of("certs rotate-ca")));
         }
         return ca;
     }

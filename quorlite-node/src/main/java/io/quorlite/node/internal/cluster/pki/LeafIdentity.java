@@ -1,7 +1,7 @@
 package io.quorlite.node.internal.cluster.pki;
 
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.Collection;
@@ -49,7 +49,7 @@ public record LeafIdentity(long clusterId, CertificateRole role, long memberId, 
     public static void requireName(String source, String name) {
         if (!NAME.matcher(name).matches()) {
             throw new AgentException(
-                    ExitCode.USAGE,
+                    ErrorKind.USAGE,
                     "NAME",
                     source + ": invalid name '" + name
                             + "'. Names are used in certificates and must consist of 1 to 64 ASCII letters, digits,"

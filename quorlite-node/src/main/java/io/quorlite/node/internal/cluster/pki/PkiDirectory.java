@@ -1,7 +1,7 @@
 package io.quorlite.node.internal.cluster.pki;
 
+import io.quorlite.common.internal.Pem;
 import io.quorlite.internal.storage.files.DurableFile;
-import io.quorlite.jdbc.session.internal.Pem;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;

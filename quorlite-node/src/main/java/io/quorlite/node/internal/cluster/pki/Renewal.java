@@ -1,5 +1,6 @@
 package io.quorlite.node.internal.cluster.pki;
 
+import io.quorlite.common.internal.Step;
 import io.quorlite.datastore.SystemRecords;
 import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.internal.support.Loggers;
@@ -374,7 +375,7 @@ final class Renewal implements AutoCloseable {
             lastCaWarning = today;
             LOG.warn(
                     "the cluster's CA {} at {}, and no certificate is valid after that time; unless this node's clock is wrong, rotate the CA:"
-                            + " node-agent certs rotate-ca",
+                            + " " + Step.of("certs rotate-ca"),
                     end.isBefore(clock.instant()) ? "expired" : "expires",
                     end);
         }

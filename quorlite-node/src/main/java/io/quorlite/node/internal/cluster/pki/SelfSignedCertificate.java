@@ -1,7 +1,7 @@
 package io.quorlite.node.internal.cluster.pki;
 
+import io.quorlite.common.internal.TlsContexts;
 import io.quorlite.internal.support.Sha256;
-import io.quorlite.jdbc.session.internal.TlsContexts;
 import io.quorlite.tls.TlsIdentity;
 import java.io.IOException;
 import java.math.BigInteger;

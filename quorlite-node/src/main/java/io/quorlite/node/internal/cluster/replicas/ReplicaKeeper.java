@@ -7,8 +7,8 @@ import io.quorlite.internal.support.Loggers;
 import io.quorlite.node.internal.admin.api.NodeStatus;
 import io.quorlite.node.internal.cluster.replicas.ClusterListing.Listed;
 import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.error.ErrorTranslator;
-import io.quorlite.node.internal.support.error.ExitCode;
 import io.quorlite.node.internal.support.records.DatastoreWaits;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.PeerAddress;
@@ -85,7 +85,7 @@ public final class ReplicaKeeper implements AutoCloseable {
                         replicas.count());
                 if (replicas.isDropped(store.status().clusterId(), ownId(), peers)) {
                     throw new AgentException(
-                            ExitCode.CONFLICT,
+                            ErrorKind.CONFLICT,
                             "the cluster no longer expects this member; it joins again at its next start");
                 }
             }
@@ -173,7 +173,7 @@ public final class ReplicaKeeper implements AutoCloseable {
     public static void require(CompletableFuture<MemberOutcome> change, String what) throws InterruptedException {
         MemberOutcome outcome = DatastoreWaits.awaitResult(change, what);
         if (outcome != MemberOutcome.DONE) {
-            throw new AgentException(ExitCode.CONFLICT, what + " was rejected as " + outcome);
+            throw new AgentException(ErrorKind.CONFLICT, what + " was rejected as " + outcome);
         }
     }
 

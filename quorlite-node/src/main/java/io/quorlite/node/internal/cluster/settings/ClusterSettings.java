@@ -8,8 +8,8 @@ import io.quorlite.node.internal.host.config.Configuration;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.host.config.SettingKey;
 import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.error.ErrorTranslator;
-import io.quorlite.node.internal.support.error.ExitCode;
 import io.quorlite.node.internal.support.records.DatastoreWaits;
 import io.quorlite.node.internal.support.records.RecordJson;
 import io.quorlite.replication.Member;
@@ -165,7 +165,7 @@ public final class ClusterSettings implements AutoCloseable {
             }
         }
         throw new AgentException(
-                ExitCode.CONFLICT,
+                ErrorKind.CONFLICT,
                 "Cannot save the cluster's settings, because other nodes keep changing them. Retry.");
     }
 
@@ -174,7 +174,7 @@ public final class ClusterSettings implements AutoCloseable {
         long self = store.recentReplication().memberId();
         List<Long> members = store.members().stream().map(Member::id).toList();
         if (!members.contains(self)) {
-            throw new AgentException(ExitCode.CONFLICT, "This node is not a member yet. Retry after it has joined.");
+            throw new AgentException(ErrorKind.CONFLICT, "This node is not a member yet. Retry after it has joined.");
         }
         String name = reportName(self);
         Optional<SystemRecord> seen = store.system().get(name);

@@ -1,7 +1,7 @@
 package io.quorlite.node.internal.cluster.token;
 
+import io.quorlite.common.internal.Step;
 import io.quorlite.datastore.internal.Role;
-import io.quorlite.internal.support.Suggestion;
 import io.quorlite.node.internal.cluster.pki.IpLiteral;
 import io.quorlite.node.internal.cluster.pki.SpkiPin;
 import io.quorlite.replication.PeerAddress;
@@ -100,7 +100,7 @@ public record JoinToken(
                 bare.isEmpty()
                         ? "The token is empty"
                         : "This is not a join token: join tokens begin with " + PREFIX + ". Create one: "
-                                + Suggestion.on("a member", "add-node"));
+                                + Step.on("a member", "add-node"));
     }
 
     /**

@@ -12,7 +12,7 @@ import io.quorlite.node.internal.data.backup.targets.BackupTarget.StoredObject;
 import io.quorlite.node.internal.data.backup.targets.BackupTargets;
 import io.quorlite.node.internal.data.backup.targets.S3Settings;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
@@ -118,7 +118,7 @@ public final class BackupCatalog implements AutoCloseable {
                 objects.add(object);
             } else {
                 throw new AgentException(
-                        ExitCode.USAGE,
+                        ErrorKind.USAGE,
                         target.location("") + " has more than " + HEADERS_MAX
                                 + " objects, which is the most that can be examined; use a prefix that holds only backups");
             }
@@ -183,13 +183,13 @@ public final class BackupCatalog implements AutoCloseable {
         Optional<Entry> entry = stored.isEmpty() ? Optional.empty() : describe(stored.get());
         if (entry.isPresent() && entry.get().archived()) {
             throw new AgentException(
-                    ExitCode.CONFLICT,
+                    ErrorKind.CONFLICT,
                     "cannot verify " + target.location(name) + ", because the server archived it at once; use a bucket"
                             + " whose default storage class is readable");
         }
         if (entry.isEmpty() || !Objects.equals(entry.get().header(), PackedBackup.readHeader(file))) {
             throw new AgentException(
-                    ExitCode.CORRUPTION,
+                    ErrorKind.CORRUPTION,
                     "the server accepted " + target.location(name) + ", but does not return the backup that was"
                             + " uploaded; check the server");
         }

@@ -3,8 +3,8 @@ package io.quorlite.node.internal.data.backup;
 import io.quorlite.backup.DamagedBackupException;
 import io.quorlite.internal.backup.Passphrase;
 import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.error.ErrorTranslator;
-import io.quorlite.node.internal.support.error.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -21,7 +21,7 @@ public final class BackupInputs {
     public static void requireFile(Path file) {
         if (!Files.isRegularFile(file)) {
             throw new AgentException(
-                    ExitCode.USAGE, "NO_FILE", "File " + file + " does not exist or is not a regular file.", "");
+                    ErrorKind.USAGE, "NO_FILE", "File " + file + " does not exist or is not a regular file.", "");
         }
     }
 
@@ -34,20 +34,20 @@ public final class BackupInputs {
         try {
             return Passphrase.in(file);
         } catch (NoSuchFileException e) {
-            throw new AgentException(ExitCode.USAGE, "NO_FILE", "File " + file + " does not exist.", "");
+            throw new AgentException(ErrorKind.USAGE, "NO_FILE", "File " + file + " does not exist.", "");
         } catch (IOException e) {
-            throw new AgentException(ExitCode.USAGE, "--passphrase-file: " + ErrorTranslator.describe(e));
+            throw new AgentException(ErrorKind.USAGE, "--passphrase-file: " + ErrorTranslator.describe(e));
         }
     }
 
     public static AgentException encrypted(String source) {
         return new AgentException(
-                ExitCode.USAGE, "ENCRYPTED", source + " is encrypted.", "Add --passphrase-file FILE.");
+                ErrorKind.USAGE, "ENCRYPTED", source + " is encrypted.", "Add --passphrase-file FILE.");
     }
 
     public static AgentException wrongPassphrase(String source, @Nullable Path passphraseFile) {
         return new AgentException(
-                ExitCode.TOKEN,
+                ErrorKind.TOKEN,
                 "WRONG_PASSPHRASE",
                 "Cannot decrypt " + source + ": the passphrase in " + passphraseFile + " is wrong.",
                 // a pipe cannot be read again
@@ -58,7 +58,7 @@ public final class BackupInputs {
 
     public static AgentException corrupt(String source, DamagedBackupException corruption) {
         return new AgentException(
-                ExitCode.CORRUPTION,
+                ErrorKind.CORRUPTION,
                 "DAMAGED_BACKUP",
                 source + " cannot be used: " + corruption.getMessage() + ".",
                 "");

@@ -1,5 +1,6 @@
 package io.quorlite.node.internal.data.backup;
 
+import io.quorlite.common.internal.Step;
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.datastore.SystemRecords;
 import io.quorlite.datastore.internal.MemberStore;
@@ -246,7 +247,7 @@ public final class BackupScheduler implements AutoCloseable {
     }
 
     /** Returns the warning about backups that may have writes which the cluster lacks, or null if there are none. */
-    public @Nullable String divergedBackups() {
+    public @Nullable CharSequence divergedBackups() {
         return foreign.warning();
     }
 
@@ -266,8 +267,8 @@ public final class BackupScheduler implements AutoCloseable {
         String problem = described.substring(0, Math.min(PROBLEM_CHARS_MAX, described.length()));
         if (!problem.equals(lastProblem)) {
             LOG.warn(
-                    "scheduled backup to {} failed: {}. It is retried with backoff. To use another directory:"
-                            + " node-agent config set backup.directory=DIR",
+                    "scheduled backup to {} failed: {}. It is retried with backoff. To use another directory:" + " "
+                            + Step.of("config set", "backup.directory=DIR"),
                     own.directory(),
                     problem);
             lastProblem = problem;

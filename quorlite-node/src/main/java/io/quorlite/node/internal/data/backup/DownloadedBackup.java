@@ -6,7 +6,7 @@ import io.quorlite.node.internal.data.backup.targets.BackupTarget.StoredObject;
 import io.quorlite.node.internal.host.config.Sizes;
 import io.quorlite.node.internal.host.config.TemporaryDirectory;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -49,7 +49,7 @@ public final class DownloadedBackup implements Closeable {
             long free = Files.getFileStore(directory.path()).getUsableSpace();
             if (free < object.bytes()) {
                 throw new AgentException(
-                        ExitCode.NO_SPACE,
+                        ErrorKind.NO_SPACE,
                         "NO_SPACE",
                         "Cannot download " + target.location(object.name()) + ": it needs "
                                 + Sizes.format(object.bytes()) + " in " + TemporaryDirectory.defaultParent()

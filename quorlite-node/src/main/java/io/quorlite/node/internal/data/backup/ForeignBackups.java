@@ -1,7 +1,8 @@
 package io.quorlite.node.internal.data.backup;
 
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.internal.support.Loggers;
-import io.quorlite.internal.support.Suggestion;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +20,7 @@ final class ForeignBackups {
     private String surveyed = "";
     private long attemptNanos = System.nanoTime() - SURVEY_INTERVAL.toNanos();
     private List<String> unknown = List.of();
-    private volatile @Nullable String warning;
+    private volatile @Nullable CharSequence warning;
 
     /**
      * Returns whether the caller should survey the directory now. That is necessary once for each directory, and
@@ -36,7 +37,7 @@ final class ForeignBackups {
 
     /** Updates the warning, and logs what is new. */
     void found(String directory, ScheduledFiles.Survey survey) {
-        String next = survey.diverged().isEmpty() ? null : describe(directory, survey.diverged());
+        CharSequence next = survey.diverged().isEmpty() ? null : describe(directory, survey.diverged());
         if (next != null && !next.equals(warning)) {
             LOG.warn("{}", next);
         }
@@ -53,16 +54,18 @@ final class ForeignBackups {
     }
 
     /** Returns the warning for {@code status}, or null. */
-    @Nullable String warning() {
+    @Nullable CharSequence warning() {
         return warning;
     }
 
-    private static String describe(String directory, List<String> names) {
+    private static CharSequence describe(String directory, List<String> names) {
         String newest = directory.replaceFirst("/?$", "/") + names.get(names.size() - 1);
-        return "scheduled backups in " + directory + " may have writes that this cluster lacks, because its disks were"
-                + " rolled back or a copy of it wrote them: " + list(names) + ". They are kept, and this warning ends"
-                + " after you have moved them away. To preview a restore: node-agent restore "
-                + Suggestion.quoted(newest) + " --dry-run";
+        return Advice.of(
+                "scheduled backups in " + directory + " may have writes that this cluster lacks, because its disks were"
+                        + " rolled back or a copy of it wrote them: " + list(names)
+                        + ". They are kept, and this warning ends"
+                        + " after you have moved them away. To preview a restore: ",
+                Step.of("restore", Step.quoted(newest), "--dry-run"));
     }
 
     private static String list(List<String> names) {

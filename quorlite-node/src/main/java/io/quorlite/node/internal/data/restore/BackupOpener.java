@@ -1,9 +1,10 @@
 package io.quorlite.node.internal.data.restore;
 
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.internal.backup.WrongPassphraseException;
 import io.quorlite.internal.backup.changes.RecoveryPoint;
 import io.quorlite.internal.storage.sqlite.InsufficientSpaceException;
-import io.quorlite.internal.support.Suggestion;
 import io.quorlite.node.internal.data.backup.BackupInputs;
 import io.quorlite.node.internal.data.backup.DownloadedBackup;
 import io.quorlite.node.internal.data.backup.continuous.Recovery;
@@ -17,7 +18,7 @@ import io.quorlite.node.internal.data.backup.targets.S3Settings;
 import io.quorlite.node.internal.data.backup.targets.TargetException;
 import io.quorlite.node.internal.host.config.TemporaryDirectory;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -91,21 +92,25 @@ public record BackupOpener(
         }
         if (denied != null) { // the URL may name an object that the credentials cannot read
             throw new AgentException(
-                    ExitCode.TOKEN,
-                    ExitCode.TOKEN.name(),
+                    ErrorKind.TOKEN,
+                    ErrorKind.TOKEN.name(),
                     String.valueOf(denied.getMessage()),
-                    "There is no continuous backup under that prefix either. To see the backups there: node-agent backup list "
-                            + Suggestion.quoted(String.valueOf(url)));
+                    Advice.of(
+                            "There is no continuous backup under that prefix either. To see the backups there: ",
+                            Step.of("backup list", Step.quoted(String.valueOf(url)))));
         }
         throw new AgentException(
-                ExitCode.USAGE,
+                ErrorKind.USAGE,
                 "NO_FILE",
                 source + " is neither a backup file nor a continuous backup.",
-                "To see the backups there: node-agent backup list "
-                        + (url == null
-                                ? Suggestion.quoted(source)
-                                : Suggestion.quoted(url.parent().toString())
-                                        + "\nIf the objects were deleted from a versioned or locked bucket, add --s3-versions-at TIME."));
+                Advice.of(
+                        "To see the backups there: ",
+                        Step.of(
+                                "backup list",
+                                url == null
+                                        ? Step.quoted(source)
+                                        : Step.quoted(url.parent().toString())
+                                                + "\nIf the objects were deleted from a versioned or locked bucket, add --s3-versions-at TIME.")));
     }
 
     /**
@@ -121,7 +126,7 @@ public record BackupOpener(
     }
 
     private static boolean isDenied(TargetException failure) {
-        return failure.getCause() instanceof AgentException cause && cause.exitCode() == ExitCode.TOKEN;
+        return failure.getCause() instanceof AgentException cause && cause.kind() == ErrorKind.TOKEN;
     }
 
     private DecryptedFile download(BackupTarget target, StoredObject object) throws IOException {
@@ -171,13 +176,13 @@ public record BackupOpener(
             return opened;
         } catch (InsufficientSpaceException e) {
             throw new AgentException(
-                    ExitCode.NO_SPACE,
+                    ErrorKind.NO_SPACE,
                     "NO_SPACE",
                     "Cannot replay the continuous backup in " + scratch + ": " + e.getMessage() + ".",
                     "Set TMPDIR to a directory with more space.");
         } catch (OutOfMemoryError e) {
             throw new AgentException(
-                    ExitCode.NO_SPACE,
+                    ErrorKind.NO_SPACE,
                     "NO_SPACE",
                     "Cannot replay the continuous backup: its keys do not fit in a heap of "
                             + (Runtime.getRuntime().maxMemory() >> 20) + " MiB.",
@@ -196,7 +201,7 @@ public record BackupOpener(
             return new Recovery(target, file == null ? null : BackupInputs.passphrase(file), listener, options);
         } catch (NotEncryptedException e) {
             throw new AgentException(
-                    ExitCode.USAGE,
+                    ErrorKind.USAGE,
                     "NOT_ENCRYPTED",
                     source + " is not encrypted, so the passphrase cannot prove its origin.",
                     "If that is expected, omit --passphrase-file.");

@@ -7,7 +7,7 @@ import io.quorlite.node.internal.cluster.pki.RestoredCa;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.runtime.NodeSettings;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.IOException;
 import java.security.cert.CertificateException;
 import java.time.Instant;
@@ -46,7 +46,7 @@ public final class CaChoice {
             return new CaChoice(ExportedCa.parse(exported, Instant.now()), "");
         } catch (CertificateException e) {
             throw new AgentException(
-                    ExitCode.IDENTITY,
+                    ErrorKind.IDENTITY,
                     "UNUSABLE_CA",
                     "Cannot use the CA in " + source + ": " + e.getMessage() + ".",
                     "Check this host's clock. To restore the data with a new CA, add --new-ca.");

@@ -1,6 +1,6 @@
 package io.quorlite.node.internal.data.restore;
 
-import io.quorlite.internal.support.Suggestion;
+import io.quorlite.common.internal.Step;
 import io.quorlite.node.internal.cluster.settings.Inventory;
 import io.quorlite.node.internal.cluster.settings.SharedSettings;
 import io.quorlite.node.internal.data.backup.targets.BackupTargets;
@@ -115,7 +115,7 @@ public final class CarriedSettings {
     public String joinOptions() {
         return Stream.of(SettingKey.values())
                 .filter(this::isJoinOption)
-                .map(key -> " " + key.option() + " " + Suggestion.quoted(result.text(key)))
+                .map(key -> " " + key.option() + " " + Step.quoted(result.text(key)))
                 .collect(Collectors.joining());
     }
 

@@ -11,7 +11,7 @@ import io.quorlite.node.internal.data.backup.format.PackedBackup;
 import io.quorlite.node.internal.data.backup.format.SnapshotArchive;
 import io.quorlite.node.internal.host.config.TemporaryDirectory;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -69,7 +69,7 @@ public final class DecryptedFile implements AutoCloseable {
             throw BackupInputs.corrupt(source, e);
         } catch (InsufficientSpaceException e) {
             throw new AgentException(
-                    ExitCode.NO_SPACE,
+                    ErrorKind.NO_SPACE,
                     "NO_SPACE",
                     "Cannot unpack " + source + " in " + opened.temporaryParent() + ": " + e.getMessage() + ".",
                     opened.encrypted
@@ -140,7 +140,7 @@ public final class DecryptedFile implements AutoCloseable {
         }
         if (!allowed) {
             throw new AgentException(
-                    ExitCode.CORRUPTION,
+                    ErrorKind.CORRUPTION,
                     "DAMAGED_BACKUP",
                     source + " cannot be used: the etcd snapshot has no SHA-256 trailer. It is truncated, or was"
                             + " copied from etcd's data directory and may lack the newest writes.",

@@ -105,7 +105,7 @@ public final class FounderRestore {
 
     /** Describes a failed attempt. Settings replace the advice for {@code restore}, whose options a founder lacks. */
     private String explain(AgentException error) {
-        String advice = error.code().equals("AMBIGUOUS_POINT") && choice != null
+        CharSequence advice = error.code().equals("AMBIGUOUS_POINT") && choice != null
                 ? choice.timelineAdvice()
                 : partialAdvice.isEmpty() ? error.hint() : partialAdvice;
         partialAdvice = "";

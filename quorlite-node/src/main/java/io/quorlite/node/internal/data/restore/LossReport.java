@@ -1,7 +1,7 @@
 package io.quorlite.node.internal.data.restore;
 
+import io.quorlite.common.internal.Step;
 import io.quorlite.internal.salvage.Losses;
-import io.quorlite.internal.support.Suggestion;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
 import io.quorlite.node.internal.support.http.KeyText;
@@ -70,7 +70,7 @@ public record LossReport(
     /** Returns the options of the {@code restore} commands that fetch the lost keys and databases from a backup. */
     public static List<String> restoreOptions(Losses losses) {
         List<String> selected = losses.keys().keySet().stream()
-                .map(key -> " " + Suggestion.quoted("--only-key=" + KeyText.of(key)))
+                .map(key -> " " + Step.quoted("--only-key=" + KeyText.of(key)))
                 .toList();
         List<String> commands = new ArrayList<>();
         for (int from = 0; from < selected.size(); from += KEYS_PER_COMMAND) {

@@ -1,5 +1,6 @@
 package io.quorlite.node.internal.data.restore;
 
+import io.quorlite.common.internal.Step;
 import io.quorlite.datastore.internal.LogPosition;
 import io.quorlite.datastore.internal.StoreContents;
 import io.quorlite.internal.salvage.Losses;
@@ -8,7 +9,6 @@ import io.quorlite.internal.storage.directory.DirectoryLock;
 import io.quorlite.internal.storage.directory.StoppedDirectory;
 import io.quorlite.internal.storage.files.DataFile;
 import io.quorlite.internal.support.FileTrees;
-import io.quorlite.internal.support.Suggestion;
 import io.quorlite.node.internal.cluster.settings.Inventory;
 import io.quorlite.node.internal.cluster.settings.SharedSettings;
 import io.quorlite.node.internal.data.backup.continuous.UploadState;
@@ -18,8 +18,8 @@ import io.quorlite.node.internal.host.config.SettingKey;
 import io.quorlite.node.internal.host.config.Sizes;
 import io.quorlite.node.internal.setup.StagingFolders;
 import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.error.ErrorTranslator;
-import io.quorlite.node.internal.support.error.ExitCode;
 import io.quorlite.replication.DiskFullException;
 import io.quorlite.system.SystemRecord;
 import java.io.IOException;
@@ -68,7 +68,7 @@ public final class SalvageRecovery implements RecoverySequence.Way, AutoCloseabl
             }
         } catch (IOException | RuntimeException e) {
             if (DiskFullException.isBehind(e)
-                    || ErrorTranslator.exitCode(e) == ExitCode.NO_SPACE
+                    || ErrorTranslator.kind(e) == ErrorKind.NO_SPACE
                     || Files.getFileStore(folder.root()).getUsableSpace() < FULL_BYTES) {
                 throw noSpace(free);
             }
@@ -84,7 +84,7 @@ public final class SalvageRecovery implements RecoverySequence.Way, AutoCloseabl
             dataBytes = files.mapToLong(file -> file.toFile().length()).sum();
         }
         return new AgentException(
-                ExitCode.NO_SPACE,
+                ErrorKind.NO_SPACE,
                 "NO_SPACE",
                 "Cannot salvage " + folder.root() + ": the disk has " + Sizes.format(freeBytes)
                         + " free, but the copy may need " + Sizes.format(Math.max(3 * dataBytes, 2 * freeBytes))
@@ -124,7 +124,7 @@ public final class SalvageRecovery implements RecoverySequence.Way, AutoCloseabl
     public String backup() {
         String target = SharedSettings.lastKnown(folder).text(SettingKey.BACKUP_CONTINUOUS_TARGET);
         int timeline = UploadState.timelineIn(records);
-        return target.isEmpty() || timeline == 0 ? "BACKUP" : Suggestion.quoted(target) + " --timeline " + timeline;
+        return target.isEmpty() || timeline == 0 ? "BACKUP" : Step.quoted(target) + " --timeline " + timeline;
     }
 
     /** Returns the directory with the old files, or null if they were not replaced. */

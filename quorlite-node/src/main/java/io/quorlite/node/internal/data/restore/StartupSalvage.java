@@ -1,5 +1,6 @@
 package io.quorlite.node.internal.data.restore;
 
+import io.quorlite.common.internal.Step;
 import io.quorlite.datastore.internal.LogPosition;
 import io.quorlite.internal.salvage.Losses;
 import io.quorlite.internal.salvage.Salvage;
@@ -90,7 +91,7 @@ public final class StartupSalvage {
         } catch (IOException | AgentException | StorageException e) {
             LOG.error(
                     "the salvage failed: {}",
-                    ErrorTranslator.toAgentException(e).text().replace('\n', ' '));
+                    ErrorTranslator.toAgentException(e).text().toString().replace('\n', ' '));
             var unused = DirectoryStart.settle(folder); // the failure may have interrupted the move of the files
 
         } finally {
@@ -106,9 +107,8 @@ public final class StartupSalvage {
         LossReport.of(losses).lines().forEach(line -> LOG.warn("a salvage loses: {}", line));
         LossReport.restoreOptions(losses)
                 .forEach(options -> LOG.warn(
-                        "to fetch what a salvage loses: node-agent restore {} --other-cluster{}",
-                        salvage.backup(),
-                        options));
+                        "to fetch what a salvage loses: {}",
+                        Step.of("restore", Step.quoted(salvage.backup().toString()), "--other-cluster" + options)));
         if (losses.unidentified() != 0 || losses.laterWrites()) {
             LOG.warn(
                     "the salvaged data has authentication {}",

@@ -2,6 +2,8 @@ package io.quorlite.node.internal.data.restore;
 
 import io.quorlite.backup.Backup;
 import io.quorlite.backup.DamagedBackupException;
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.internal.BackupFacts;
 import io.quorlite.datastore.internal.LogPosition;
@@ -14,7 +16,6 @@ import io.quorlite.internal.backup.StoredAccess;
 import io.quorlite.internal.storage.directory.RestoreRevision;
 import io.quorlite.internal.storage.directory.StoppedDirectory;
 import io.quorlite.internal.storage.sqlite.StorageException;
-import io.quorlite.internal.support.Suggestion;
 import io.quorlite.internal.system.RecordKind;
 import io.quorlite.node.internal.admin.routes.RestoreRoute;
 import io.quorlite.node.internal.cluster.settings.Inventory;
@@ -29,7 +30,7 @@ import io.quorlite.node.internal.runtime.NodeSettings;
 import io.quorlite.node.internal.runtime.Peers;
 import io.quorlite.node.internal.setup.RestoreDestination;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.replication.Member;
 import io.quorlite.system.SystemRecord;
 import java.io.IOException;
@@ -344,12 +345,12 @@ public final class StoppedRestore implements RecoverySequence.Way {
         for (Member other : others) {
             if (Peers.acceptsConnections(other.peerAddress(), CONNECT_MILLIS)) {
                 throw new AgentException(
-                        ExitCode.REFUSED_UNSAFE,
+                        ErrorKind.REFUSED_UNSAFE,
                         "CLUSTER_RUNS",
                         "Refused: " + other.name() + " at "
                                 + other.peerAddress().host()
                                 + " is still running, and would continue as the old cluster.",
-                        "Stop it first: " + Suggestion.on(other.name(), "stop") + moreAdvice);
+                        Advice.of("Stop it first: ", Step.on(other.name(), "stop"), moreAdvice));
             }
         }
     }

@@ -1,8 +1,9 @@
 package io.quorlite.node.internal.data.restore;
 
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.internal.auth.AccessState;
 import io.quorlite.internal.support.Loggers;
-import io.quorlite.internal.support.Suggestion;
 import io.quorlite.node.internal.cluster.settings.Inventory;
 import io.quorlite.node.internal.data.backup.continuous.RestoreClaim;
 import io.quorlite.node.internal.data.backup.targets.BackupTarget;
@@ -10,7 +11,7 @@ import io.quorlite.node.internal.data.backup.targets.BackupTargets;
 import io.quorlite.node.internal.runtime.NodeSettings;
 import io.quorlite.node.internal.runtime.Peers;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.PeerAddress;
 import java.io.IOException;
@@ -43,10 +44,11 @@ record SuccessorCheck(NodeSettings node, BackupContinuation.@Nullable Source con
             if (Peers.acceptsConnections(address, CONNECT_MILLIS)) {
                 throw refusal(
                         "a process listens at " + address + ", so " + name + " of the backup's cluster may be running",
-                        "If " + name + " is running, its data may be newer than the backup. To check: "
-                                + Suggestion.on(name, "recover")
-                                + "\nTo replace that cluster, stop all its nodes first."
-                                + " If the address now belongs to another program or cluster, add --others-running.",
+                        Advice.of(
+                                "If " + name + " is running, its data may be newer than the backup. To check: ",
+                                Step.on(name, "recover"),
+                                "\nTo replace that cluster, stop all its nodes first."
+                                        + " If the address now belongs to another program or cluster, add --others-running."),
                         name);
             }
         });
@@ -91,13 +93,16 @@ record SuccessorCheck(NodeSettings node, BackupContinuation.@Nullable Source con
         }
     }
 
-    private AgentException refusal(String reason, String advice, String host) {
+    private AgentException refusal(String reason, CharSequence advice, String host) {
         return new AgentException(
-                ExitCode.REFUSED_UNSAFE,
+                ErrorKind.REFUSED_UNSAFE,
                 "CLUSTER_RUNS",
                 "Refused: " + reason + ". This restore would found a second cluster with the same "
                         + (keepsCa ? "CA." : "continuous backup."),
-                advice + "\nTo add this host to that cluster, get a join command: " + Suggestion.on(host, "add-node")
-                        + "\nFor an independent copy without users or backups, add --staging-copy.");
+                Advice.of(
+                        advice,
+                        "\nTo add this host to that cluster, get a join command: ",
+                        Step.on(host, "add-node"),
+                        "\nFor an independent copy without users or backups, add --staging-copy."));
     }
 }

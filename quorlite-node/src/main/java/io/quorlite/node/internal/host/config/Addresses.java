@@ -1,7 +1,9 @@
 package io.quorlite.node.internal.host.config;
 
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.replication.PeerAddress;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -17,15 +19,17 @@ public final class Addresses {
         String bare = text.startsWith("http://") ? text.substring("http://".length()) : text;
         if (bare.startsWith("https://")) {
             throw new AgentException(
-                    ExitCode.USAGE,
-                    option + " " + text
-                            + ": https:// is not supported here. A node that was not initialised serves only plaintext,"
-                            + " on loopback addresses; use http://, or set up TLS with: node-agent init");
+                    ErrorKind.USAGE,
+                    Advice.of(
+                            option + " " + text
+                                    + ": https:// is not supported here. A node that was not initialised serves only plaintext,"
+                                    + " on loopback addresses; use http://, or set up TLS with: ",
+                            Step.of("init")));
         }
         try {
             return PeerAddress.parse(bare.endsWith("/") ? bare.substring(0, bare.length() - 1) : bare);
         } catch (IllegalArgumentException e) {
-            throw new AgentException(ExitCode.USAGE, option + ": " + e.getMessage());
+            throw new AgentException(ErrorKind.USAGE, option + ": " + e.getMessage());
         }
     }
 
@@ -38,14 +42,14 @@ public final class Addresses {
             for (InetAddress resolved : InetAddress.getAllByName(address.host())) {
                 if (!resolved.isLoopbackAddress()) {
                     throw new AgentException(
-                            ExitCode.REFUSED_UNSAFE,
+                            ErrorKind.REFUSED_UNSAFE,
                             "Refused: " + option + " " + address
                                     + " is not a loopback address, and without TLS anyone on that network could read and change"
                                     + " the data. Use a loopback address such as 127.0.0.1:" + address.port() + ".");
                 }
             }
         } catch (UnknownHostException e) {
-            throw new AgentException(ExitCode.USAGE, option + ": cannot resolve host '" + address.host() + "'");
+            throw new AgentException(ErrorKind.USAGE, option + ": cannot resolve host '" + address.host() + "'");
         }
     }
 
@@ -56,7 +60,7 @@ public final class Addresses {
             int equals = item.indexOf('=');
             if (equals <= 0) {
                 throw new AgentException(
-                        ExitCode.USAGE,
+                        ErrorKind.USAGE,
                         "--initial-cluster: '" + item + "' is not name=host:port (for example n1=127.0.0.11:2380)");
             }
             NamedPeer peer = new NamedPeer(
@@ -65,7 +69,7 @@ public final class Addresses {
             for (NamedPeer other : peers) {
                 if (other.name().equals(peer.name()) || other.address().equals(peer.address())) {
                     throw new AgentException(
-                            ExitCode.USAGE,
+                            ErrorKind.USAGE,
                             "--initial-cluster: '" + item + "' and '" + other.name() + "=" + other.address()
                                     + "' have the same name or the same address; both must be unique");
                 }

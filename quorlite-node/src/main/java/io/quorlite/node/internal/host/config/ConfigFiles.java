@@ -1,10 +1,12 @@
 package io.quorlite.node.internal.host.config;
 
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.internal.storage.files.DataFile;
 import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.error.ErrorTranslator;
-import io.quorlite.node.internal.support.error.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -119,7 +121,7 @@ public final class ConfigFiles {
             LoadSettings labelled = settings.setLabel(file.toString()).build();
             String text = BLANKS.matcher(TextFile.read(file)).replaceAll(" ");
             YamlExpansion.problem(labelled, text).ifPresent(problem -> {
-                throw new AgentException(ExitCode.USAGE, file + ", " + problem);
+                throw new AgentException(ErrorKind.USAGE, file + ", " + problem);
             });
             document = parser.apply(new Load(labelled), text);
         } catch (MarkedYamlEngineException e) {
@@ -127,9 +129,9 @@ public final class ConfigFiles {
             String place = e.getProblemMark()
                     .map(mark -> " in line " + (mark.getLine() + 1) + ", column " + (mark.getColumn() + 1))
                     .orElse("");
-            throw new AgentException(ExitCode.USAGE, file + " is not valid YAML: " + e.getProblem() + place);
+            throw new AgentException(ErrorKind.USAGE, file + " is not valid YAML: " + e.getProblem() + place);
         } catch (YamlEngineException e) {
-            throw new AgentException(ExitCode.USAGE, file + " is not valid YAML: " + e.getMessage());
+            throw new AgentException(ErrorKind.USAGE, file + " is not valid YAML: " + e.getMessage());
         } catch (IOException e) {
             throw unreadable(file, e);
         }
@@ -137,7 +139,7 @@ public final class ConfigFiles {
             return map;
         } else if (document != null) {
             throw new AgentException(
-                    ExitCode.USAGE, file + " must be a YAML mapping of keys to values, such as 'name: n1'");
+                    ErrorKind.USAGE, file + " must be a YAML mapping of keys to values, such as 'name: n1'");
         }
         return Map.of();
     }
@@ -153,13 +155,13 @@ public final class ConfigFiles {
                 throw key.isEmpty()
                         ? unknown(file.toString(), path)
                         : new AgentException(
-                                ExitCode.USAGE,
+                                ErrorKind.USAGE,
                                 file + ": '" + path + "' takes a value, but has keys below it; check the indentation");
             } else if (value instanceof Map<?, ?> nested) {
                 flatten(file, path + ".", nested, values);
             } else if (value != null) { // a section is null if all its settings are commented out
                 throw new AgentException(
-                        ExitCode.USAGE,
+                        ErrorKind.USAGE,
                         file + ": '" + path
                                 + "' is a section, so it takes indented 'key: value' lines, such as one for "
                                 + inSection.get().path());
@@ -186,16 +188,17 @@ public final class ConfigFiles {
                 .map(SettingKey::path)
                 .min(Comparator.comparingInt(known -> Spelling.distance(known, path)))
                 .orElseThrow();
-        String suggestion = Spelling.isNear(path, nearest)
+        CharSequence suggestion = Spelling.isNear(path, nearest)
                 ? "; did you mean '" + nearest + "'?"
-                : "; see: node-agent config default";
+                : Advice.of("; see: ", Step.of("config default"));
         return new AgentException(
-                ExitCode.USAGE,
+                ErrorKind.USAGE,
                 "CONFIG_KEY_UNKNOWN",
-                where + ": unknown key '" + path + "'"
-                        + EtcdSettings.counterpart(path)
-                                .map(known -> "; " + known)
-                                .orElse(suggestion),
+                Advice.of(
+                        where + ": unknown key '" + path + "'",
+                        EtcdSettings.counterpart(path)
+                                .<CharSequence>map(known -> Advice.of("; ", known))
+                                .orElse(suggestion)),
                 "");
     }
 
@@ -296,6 +299,6 @@ public final class ConfigFiles {
     }
 
     private static AgentException unreadable(Path file, IOException e) {
-        return new AgentException(ExitCode.USAGE, "cannot read " + file + ": " + ErrorTranslator.describe(e));
+        return new AgentException(ErrorKind.USAGE, "cannot read " + file + ": " + ErrorTranslator.describe(e));
     }
 }

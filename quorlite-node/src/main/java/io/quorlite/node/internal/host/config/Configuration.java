@@ -2,7 +2,7 @@ package io.quorlite.node.internal.host.config;
 
 import io.quorlite.internal.storage.files.DataFile;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -218,6 +218,6 @@ public final class Configuration {
     }
 
     public AgentException invalid(SettingKey key, String problem) {
-        return new AgentException(ExitCode.USAGE, where(key) + ": " + problem);
+        return new AgentException(ErrorKind.USAGE, where(key) + ": " + problem);
     }
 }

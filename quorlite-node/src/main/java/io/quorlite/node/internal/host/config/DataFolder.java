@@ -5,7 +5,7 @@ import io.quorlite.internal.storage.directory.StorePresence;
 import io.quorlite.internal.storage.files.DataFile;
 import io.quorlite.internal.support.Sha256;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryIteratorException;
@@ -116,7 +116,7 @@ public record DataFolder(Path root) {
     /** Returns the error for a request to start, stop or upgrade an embedded node. */
     public AgentException managedByApplication() {
         return new AgentException(
-                ExitCode.CONFLICT,
+                ErrorKind.CONFLICT,
                 "EMBEDDED",
                 "The node in " + root + " runs inside an application, so this command cannot manage its process.",
                 "Start, stop or upgrade the application instead.");
@@ -207,7 +207,7 @@ public record DataFolder(Path root) {
             owner = " belongs to another user;";
         }
         return new AgentException(
-                ExitCode.UNREACHABLE,
+                ErrorKind.UNREACHABLE,
                 "PERMISSION_DENIED",
                 "Permission denied: " + path + owner + " this command runs as " + System.getProperty("user.name") + ".",
                 "Run the command as the node's owner or as root.");
@@ -243,7 +243,7 @@ public record DataFolder(Path root) {
         Path brief = fallbackSocketDirectory().resolve(name);
         if (brief.toString().getBytes(StandardCharsets.UTF_8).length > SOCKET_PATH_BYTES_MAX) {
             throw new AgentException(
-                    ExitCode.USAGE,
+                    ErrorKind.USAGE,
                     "the Unix socket path exceeds the limit of " + SOCKET_PATH_BYTES_MAX
                             + " bytes, and so does the fallback path " + brief + ". Use a shorter --data-dir.");
         }

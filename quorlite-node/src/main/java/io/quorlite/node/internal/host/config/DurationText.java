@@ -1,7 +1,7 @@
 package io.quorlite.node.internal.host.config;
 
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.Locale;
@@ -46,7 +46,7 @@ public final class DurationText {
         }
         if (at == 0 || at < bare.length() || millis.compareTo(BigDecimal.valueOf(Long.MAX_VALUE)) > 0) {
             throw new AgentException(
-                    ExitCode.USAGE,
+                    ErrorKind.USAGE,
                     option + ": '" + text + "' is not a duration such as 500ms, 30s, 5m, 1h30m or 365d");
         }
         return Duration.ofMillis(millis.longValue());

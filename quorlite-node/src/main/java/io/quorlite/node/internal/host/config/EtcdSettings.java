@@ -2,6 +2,8 @@ package io.quorlite.node.internal.host.config;
 
 import static java.util.Map.entry;
 
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import java.util.Map;
 import java.util.Optional;
 
@@ -13,7 +15,7 @@ public final class EtcdSettings {
     private static final String LOG = "use --log-level and --log-format; a background node logs to node.log";
     private static final String ALWAYS = "this feature is always enabled";
 
-    private static final Map<String, String> COUNTERPARTS = Map.ofEntries(
+    private static final Map<String, CharSequence> COUNTERPARTS = Map.ofEntries(
             entry("listen-client-urls", "use --listen-client HOST:PORT"),
             entry("listen-client-http-urls", "HTTP and gRPC share one port; use --listen-client HOST:PORT"),
             entry("listen-peer-urls", "use --listen-peer HOST:PORT"),
@@ -34,7 +36,7 @@ public final class EtcdSettings {
             entry("max-learners", "use --standbys N"),
             entry("wal-dir", "the Raft log is always stored in the data directory, --data-dir"),
             entry("unsafe-no-fsync", "fsync cannot be disabled; every acknowledged write is durable"),
-            entry("force-new-cluster", "use: node-agent recover force-single"),
+            entry("force-new-cluster", Advice.of("use: ", Step.of("recover force-single"))),
             entry("strict-reconfig-check", ALWAYS),
             entry("pre-vote", ALWAYS),
             entry("enable-grpc-gateway", ALWAYS),
@@ -71,7 +73,7 @@ public final class EtcdSettings {
      *
      * @param name a command-line option, optionally with its value, or a configuration key
      */
-    public static Optional<String> counterpart(String name) {
+    public static Optional<CharSequence> counterpart(String name) {
         String bare = name.split("=", 2)[0].replaceFirst("^-+", "").replaceFirst("^experimental-", "");
         return Optional.ofNullable(COUNTERPARTS.get(bare))
                 .map(known -> "that is an etcd setting; in Quorlite, " + known);

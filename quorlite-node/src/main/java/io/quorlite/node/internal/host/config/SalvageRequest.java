@@ -1,8 +1,8 @@
 package io.quorlite.node.internal.host.config;
 
+import io.quorlite.common.internal.Step;
 import io.quorlite.internal.storage.directory.IdentityFile;
 import io.quorlite.internal.storage.directory.MemberIdentity;
-import io.quorlite.internal.support.Suggestion;
 import java.io.IOException;
 import java.util.Optional;
 
@@ -28,7 +28,7 @@ public record SalvageRequest(String name, long clusterId) {
 
     /** Returns the instructions for a node that cannot be stopped for a command, as in a container. */
     public String instructions() {
-        return "restart the node with the environment variable " + VARIABLE + "=" + Suggestion.quoted(lossless())
+        return "restart the node with the environment variable " + VARIABLE + "=" + Step.quoted(lossless())
                 + " and read its log";
     }
 

@@ -1,7 +1,7 @@
 package io.quorlite.node.internal.host.config;
 
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.math.BigDecimal;
 import java.util.Locale;
 import java.util.regex.Matcher;
@@ -20,19 +20,19 @@ public final class Sizes {
         Matcher matcher = SIZE.matcher(text.strip().toUpperCase(Locale.ROOT));
         if (!matcher.matches()) {
             throw new AgentException(
-                    ExitCode.USAGE, option + ": '" + text + "' is not a size such as 8GiB, 512MiB or 1048576");
+                    ErrorKind.USAGE, option + ": '" + text + "' is not a size such as 8GiB, 512MiB or 1048576");
         }
         String letter = matcher.group(2) == null ? "" : matcher.group(2);
         if ("B".equals(matcher.group(3))) {
             throw new AgentException(
-                    ExitCode.USAGE,
+                    ErrorKind.USAGE,
                     option + ": '" + text + "' is ambiguous (powers of 1000 or of 1024); use " + matcher.group(1)
                             + letter + "iB for powers of 1024, or a number of bytes");
         }
         int shift = 10 * "KMGT".indexOf(letter) + (letter.isEmpty() ? 0 : 10);
         BigDecimal bytes = new BigDecimal(matcher.group(1)).multiply(BigDecimal.valueOf(1L << shift));
         if (bytes.compareTo(BigDecimal.ONE) < 0 || bytes.compareTo(BigDecimal.valueOf(Long.MAX_VALUE)) > 0) {
-            throw new AgentException(ExitCode.USAGE, option + ": '" + text + "' is out of range");
+            throw new AgentException(ErrorKind.USAGE, option + ": '" + text + "' is out of range");
         }
         return bytes.longValue();
     }

@@ -1,7 +1,7 @@
 package io.quorlite.node.internal.host.config;
 
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -24,17 +24,17 @@ public final class TextFile {
      */
     public static String read(Path file) throws IOException {
         if (!Files.exists(file) && Files.notExists(file)) {
-            throw new AgentException(ExitCode.USAGE, "file " + file + " does not exist");
+            throw new AgentException(ErrorKind.USAGE, "file " + file + " does not exist");
         }
         try {
             if (Files.size(file) > BYTES_MAX) {
                 throw new AgentException(
-                        ExitCode.USAGE,
+                        ErrorKind.USAGE,
                         file + " is too large: " + Sizes.format(Files.size(file)) + "; the limit is 1 MiB");
             }
             return decode(file.toString(), Files.readAllBytes(file));
         } catch (NoSuchFileException e) {
-            throw new AgentException(ExitCode.USAGE, "file " + file + " does not exist");
+            throw new AgentException(ErrorKind.USAGE, "file " + file + " does not exist");
         }
     }
 

@@ -5,8 +5,10 @@ import static java.nio.charset.StandardCharsets.UTF_16BE;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -38,9 +40,9 @@ public final class TextLines implements Closeable {
     private static final char INVALID = '\uDC00';
 
     /** The first characters of files that users mistake for text, each with the error message. */
-    private static final Map<String, String> NOT_TEXT = Map.of(
+    private static final Map<String, CharSequence> NOT_TEXT = Map.of(
             "SQLite format 3\0",
-            "is an SQLite database, not text; load it with: node-agent sql import FILE DATABASE",
+            Advice.of("is an SQLite database, not text; load it with: ", Step.of("sql import", "FILE DATABASE")),
             "PK\3\4",
             "is a ZIP archive or an Excel workbook, not text; unpack it, or save it as CSV",
             "\37" + INVALID,
@@ -128,7 +130,7 @@ public final class TextLines implements Closeable {
         if (line == 1) {
             NOT_TEXT.forEach((start, problem) -> {
                 if (text.startsWith(start)) {
-                    throw new AgentException(ExitCode.USAGE, "ENCODING", source + " " + problem, "");
+                    throw new AgentException(ErrorKind.USAGE, "ENCODING", Advice.of(source + " ", problem), "");
                 }
             });
         }
@@ -143,7 +145,7 @@ public final class TextLines implements Closeable {
 
     private AgentException error(String problem, String advice) {
         return new AgentException(
-                ExitCode.USAGE, "ENCODING", "Line " + line + " of " + source + " " + problem + ".", advice);
+                ErrorKind.USAGE, "ENCODING", "Line " + line + " of " + source + " " + problem + ".", advice);
     }
 
     @Override

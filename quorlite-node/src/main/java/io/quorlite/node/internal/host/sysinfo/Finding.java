@@ -1,10 +1,24 @@
 package io.quorlite.node.internal.host.sysinfo;
 
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
 /**
  * The result of one preflight check of a host or an upgrade: the measured value, a verdict, and advice if the check did
  * not pass.
  */
-public record Finding(String name, String value, Verdict verdict, String advice) {
+public record Finding(
+        String name,
+        String value,
+        Verdict verdict,
+        String advice,
+        @Nullable List<Step> steps) {
+    public Finding(String name, String value, Verdict verdict, CharSequence advice) {
+        this(name, value, verdict, advice.toString(), Advice.stepsOf(advice));
+    }
+
     public enum Verdict {
         PASS,
         WARN,
@@ -15,11 +29,11 @@ public record Finding(String name, String value, Verdict verdict, String advice)
         return new Finding(name, value, Verdict.PASS, "");
     }
 
-    static Finding warn(String name, String value, String advice) {
+    static Finding warn(String name, String value, CharSequence advice) {
         return new Finding(name, value, Verdict.WARN, advice);
     }
 
-    static Finding reject(String name, String value, String advice) {
+    static Finding reject(String name, String value, CharSequence advice) {
         return new Finding(name, value, Verdict.REJECT, advice);
     }
 }

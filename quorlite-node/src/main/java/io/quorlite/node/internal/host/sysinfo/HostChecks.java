@@ -1,5 +1,7 @@
 package io.quorlite.node.internal.host.sysinfo;
 
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.node.internal.host.config.Sizes;
 import io.quorlite.node.internal.host.sysinfo.Finding.Verdict;
 import io.quorlite.replication.PeerAddress;
@@ -85,7 +87,7 @@ public final class HostChecks {
     }
 
     /** Returns a one-line summary such as {@code 9 passed, 1 warning (…)}. */
-    public static String summary(List<Finding> findings) {
+    public static Advice summary(List<Finding> findings) {
         long passed = count(findings, Verdict.PASS);
         long warnings = count(findings, Verdict.WARN);
         long rejected = count(findings, Verdict.REJECT);
@@ -96,12 +98,13 @@ public final class HostChecks {
         if (rejected > 0) {
             text += ", " + rejected + " failed";
         }
-        String first = findings.stream()
+        Advice first = findings.stream()
                 .filter(finding -> finding.verdict() != Verdict.PASS)
                 .max(java.util.Comparator.comparing(Finding::verdict))
-                .map(finding -> " (" + finding.name() + " " + finding.value() + "; see: node-agent sysinfo)")
-                .orElse("");
-        return text + first;
+                .map(finding ->
+                        Advice.of(" (" + finding.name() + " " + finding.value() + "; see: ", Step.of("sysinfo"), ")"))
+                .orElse(Advice.of());
+        return Advice.of(text, first);
     }
 
     public static long count(List<Finding> findings, Verdict verdict) {
@@ -276,10 +279,10 @@ public final class HostChecks {
     }
 
     /** Checks whether the port can be bound now. {@code change} is the option or command that sets another address. */
-    public static Finding port(Port port, String change) {
+    public static Finding port(Port port, CharSequence change) {
         PeerAddress address = port.address();
         String name = "port " + address.port();
-        String another = "choose another address: " + change;
+        Advice another = Advice.of("choose another address: ", change);
         try (ServerSocket socket = new ServerSocket()) {
             socket.setReuseAddress(true);
             socket.bind(new InetSocketAddress(address.host(), address.port()));
@@ -291,7 +294,7 @@ public final class HostChecks {
                             .map(process -> "in use by " + process + "; stop it, or ")
                             .orElse("")
                     : reason + "; ";
-            return Finding.reject(name, "not available on " + address.host(), holder + another);
+            return Finding.reject(name, "not available on " + address.host(), Advice.of(holder, another));
         }
     }
 }

@@ -1,5 +1,7 @@
 package io.quorlite.node.internal.observe.activity;
 
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.etcd.internal.usage.UsageCounters;
 import io.quorlite.internal.kvstore.index.GroupedSpace;
@@ -148,20 +150,24 @@ public final class SpaceSurvey {
     }
 
     /** Returns the warning that the storage quota is nearly used up, if it is. May block for a second. */
-    public Optional<String> quotaWarning(long usedBytes, long quotaBytes) {
+    public Optional<CharSequence> quotaWarning(long usedBytes, long quotaBytes) {
         if (usedBytes < WARNING_SHARE * quotaBytes) {
             return Optional.empty();
         }
-        return Optional.of("keys and their history use " + Sizes.format(usedBytes) + " of the quota of "
-                + Sizes.format(quotaBytes) + ". " + largest(SpaceUsage::bytes, used -> Sizes.format(used.bytes()))
-                + "At the quota, only writes that free space are accepted. For details: node-agent top");
+        return Optional.of(Advice.of(
+                "keys and their history use " + Sizes.format(usedBytes) + " of the quota of " + Sizes.format(quotaBytes)
+                        + ". " + largest(SpaceUsage::bytes, used -> Sizes.format(used.bytes()))
+                        + "At the quota, only writes that free space are accepted. For details: ",
+                Step.of("top")));
     }
 
     /** Returns a text that names the prefixes with the most entries in the key index. May block for a second. */
-    public String indexWarning() {
-        return "the key index grows with keys and versions. "
-                + largest(SpaceUsage::versions, used -> used.keys() + " keys, " + used.versions() + " versions")
-                + "For details: node-agent top";
+    public CharSequence indexWarning() {
+        return Advice.of(
+                "the key index grows with keys and versions. "
+                        + largest(SpaceUsage::versions, used -> used.keys() + " keys, " + used.versions() + " versions")
+                        + "For details: ",
+                Step.of("top"));
     }
 
     /** Returns the quota warning once each time that the store becomes nearly full. Only one thread may call it. */
@@ -173,7 +179,7 @@ public final class SpaceSurvey {
             return Optional.empty();
         }
         logged = true;
-        return quotaWarning(used, quota);
+        return quotaWarning(used, quota).map(CharSequence::toString);
     }
 
     /**

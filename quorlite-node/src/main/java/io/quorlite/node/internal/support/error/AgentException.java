@@ -1,52 +1,59 @@
 package io.quorlite.node.internal.support.error;
 
-/**
- * An expected failure of a {@code node-agent} command or admin API request. It has a message for the user, an optional
- * hint, a process exit code and a machine-readable error code.
- */
-public final class AgentException extends RuntimeException {
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
+import java.util.List;
+
+/** An expected failure of a command or an admin API request, with a code, a message and the steps that remedy it. */
+public final class AgentException extends RuntimeException implements Advice.Carrier {
     private static final long serialVersionUID = 1;
 
-    private final ExitCode exitCode;
+    private final ErrorKind kind;
     private final String code;
-    private final String hint;
+    private final Advice message;
+    private final Advice hint;
 
-    public AgentException(ExitCode exitCode, String message) {
-        this(exitCode, exitCode.name(), message, "");
+    public AgentException(ErrorKind kind, CharSequence message) {
+        this(kind, kind.name(), message, "");
     }
 
     /**
-     * Creates an error.
+     * Creates an error. A message or hint that suggests steps must be an {@link Advice}.
      *
-     * @param code a machine-readable identifier that is more specific than the exit code
+     * @param code a machine-readable identifier that is more specific than the kind
      * @param hint the suggested remedy, or empty if the message includes it
      */
-    public AgentException(ExitCode exitCode, String code, String message, String hint) {
-        super(message, null, false, false);
-        this.exitCode = exitCode;
+    public AgentException(ErrorKind kind, String code, CharSequence message, CharSequence hint) {
+        super(message.toString(), null, false, false);
+        this.kind = kind;
         this.code = code;
-        this.hint = hint;
+        this.message = Advice.of(message);
+        this.hint = Advice.of(hint);
     }
 
-    public ExitCode exitCode() {
-        return exitCode;
+    public ErrorKind kind() {
+        return kind;
     }
 
     public String code() {
         return code;
     }
 
-    public String hint() {
+    public Advice message() {
+        return message;
+    }
+
+    public Advice hint() {
         return hint;
     }
 
-    /** Returns the text to display: the message, followed by the hint if there is one. */
-    public String text() {
-        return hint.isEmpty() ? message() : message() + "\n" + hint;
+    @Override
+    public List<Step> steps() {
+        return text().steps();
     }
 
-    private String message() {
-        String message = getMessage();
-        return message == null ? "" : message;
+    /** Returns the text to display: the message, followed by the hint if there is one. */
+    public Advice text() {
+        return hint.isEmpty() ? message : Advice.of(message, "\n", hint);
     }
 }

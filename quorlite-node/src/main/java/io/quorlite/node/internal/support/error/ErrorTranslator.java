@@ -1,5 +1,7 @@
 package io.quorlite.node.internal.support.error;
 
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.internal.raft.membership.HistoryConflictException;
 import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
 import io.quorlite.internal.storage.sqlite.InsufficientSpaceException;
@@ -13,12 +15,22 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.NoSuchFileException;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
- * Converts exceptions to user-facing messages and exit codes. A message lists each cause once; stack traces are left to
- * the log.
+ * Converts exceptions to user-facing messages and kinds. A message lists each cause once; stack traces are left to the
+ * log.
  */
 public final class ErrorTranslator {
+    /** The steps that the store's exceptions name. Those are API types, so they cannot carry steps. */
+    private static final List<Step> RECOVERIES = List.of(
+            Step.of("recover"),
+            Step.of("recover salvage"),
+            Step.of("recover force-single"),
+            Step.of("recover set-addresses"),
+            Step.of("status"));
+
     private ErrorTranslator() {}
 
     /**
@@ -27,35 +39,42 @@ public final class ErrorTranslator {
      */
     public static AgentException toAgentException(Throwable failure) {
         Throwable cause = Futures.unwrap(failure);
-        return cause instanceof AgentException error ? error : new AgentException(exitCode(cause), describe(cause));
+        return cause instanceof AgentException error ? error : new AgentException(kind(cause), advice(cause));
     }
 
-    public static ExitCode exitCode(Throwable failure) {
+    public static ErrorKind kind(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof AgentException error) {
-                return error.exitCode();
+                return error.kind();
             }
             if (cause instanceof CorruptLogException || cause instanceof CorruptDatabaseException) {
-                return ExitCode.CORRUPTION;
+                return ErrorKind.CORRUPTION;
             }
             if (cause instanceof DiskFullException || cause instanceof InsufficientSpaceException) {
-                // the service manager restarts the node on this exit code, and the node can then use the disk space
-                // that it had reserved
-                return ExitCode.NO_SPACE;
+                return ErrorKind.NO_SPACE;
             }
             if (cause instanceof VersionSkewException) {
-                return ExitCode.VERSION_SKEW;
+                return ErrorKind.VERSION_SKEW;
             }
             if (cause instanceof RemovedFromClusterException || cause instanceof HistoryConflictException) {
-                return ExitCode.CONFLICT; // the systemd unit does not restart the node on this exit code
+                return ErrorKind.CONFLICT;
             }
         }
-        return ExitCode.INTERNAL_ERROR;
+        return ErrorKind.INTERNAL_ERROR;
     }
 
     /** Returns whether the datastore has reported corrupt files. */
     public static boolean isCorruption(Throwable failure) {
-        return !(failure instanceof AgentException) && exitCode(failure) == ExitCode.CORRUPTION;
+        return !(failure instanceof AgentException) && kind(failure) == ErrorKind.CORRUPTION;
+    }
+
+    /** Returns the text of {@link #describe} with the steps of all causes. */
+    public static Advice advice(Throwable failure) {
+        List<Step> steps = new ArrayList<>(RECOVERIES);
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            steps.addAll(Advice.of(cause).steps());
+        }
+        return new Advice(describe(failure), steps);
     }
 
     public static String describe(Throwable failure) {
@@ -70,7 +89,7 @@ public final class ErrorTranslator {
         }
         if (last.endsWith("Cannot assign requested address")) {
             text.append(". This host does not have that address. If the addresses of an existing cluster have changed:"
-                    + " node-agent recover set-addresses");
+                    + " " + Step.of("recover set-addresses"));
         }
         CertificateDates.explain(failure).ifPresent(clock -> text.append(": ").append(clock));
         return text.toString();

@@ -1,7 +1,7 @@
 package io.quorlite.node.internal.support.http;
 
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -196,7 +196,7 @@ public record AdminResponse(int status, String body) {
         }
         if (length > BODY_BYTES_MAX) {
             throw new AgentException(
-                    ExitCode.INTERNAL_ERROR,
+                    ErrorKind.INTERNAL_ERROR,
                     "TOO_LARGE",
                     "The node's response has " + length + " bytes, and this command reads at most " + BODY_BYTES_MAX
                             + ".",

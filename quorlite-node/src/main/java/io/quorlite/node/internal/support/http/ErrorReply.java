@@ -1,7 +1,10 @@
 package io.quorlite.node.internal.support.http;
 
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The JSON form of an error, used both in admin API responses and in the machine-readable output of CLI commands. */
@@ -10,7 +13,8 @@ public record ErrorReply(
         String code,
         int exitCode,
         String message,
-        @Nullable String hint) {
+        @Nullable String hint,
+        @Nullable List<Step> steps) {
     /**
      * Returns whether {@code code} and {@code message} are present. They are null if the parsed JSON was not an error
      * response from a node.
@@ -23,18 +27,20 @@ public record ErrorReply(
         return new ErrorReply(
                 "Error",
                 error.code(),
-                error.exitCode().number(),
+                error.kind().number(),
                 String.valueOf(error.getMessage()),
-                error.hint().isEmpty() ? null : error.hint());
+                error.hint().isEmpty() ? null : error.hint().text(),
+                Advice.stepsOf(error.text()));
     }
 
     public AgentException toException() {
-        return new AgentException(ExitCode.of(exitCode), code, message, hint == null ? "" : hint);
+        return new AgentException(
+                ErrorKind.of(exitCode), code, Advice.received(message, steps), Advice.received(hint, steps));
     }
 
-    /** Returns the HTTP status that corresponds to the exit code. */
+    /** Returns the HTTP status that corresponds to the kind of error. */
     public int status() {
-        return switch (ExitCode.of(exitCode)) {
+        return switch (ErrorKind.of(exitCode)) {
             case USAGE -> code.equals("NOT_FOUND") ? 404 : 400;
             case TOKEN, IDENTITY -> 403;
             case REFUSED_UNSAFE, CONFLICT, OVERTAKEN -> 409;

@@ -6,7 +6,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonParseException;
 import com.google.gson.LongSerializationPolicy;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 
 /**
  * The JSON encoding for the admin API and for the output of CLI commands. 64-bit integers are encoded as strings, and
@@ -47,6 +47,6 @@ public final class Json {
     }
 
     private static AgentException malformed(String problem) {
-        return new AgentException(ExitCode.USAGE, "MALFORMED", "invalid or unexpected JSON: " + problem, "");
+        return new AgentException(ErrorKind.USAGE, "MALFORMED", "invalid or unexpected JSON: " + problem, "");
     }
 }

@@ -1,11 +1,13 @@
 package io.quorlite.node.internal.support.records;
 
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.datastore.SystemRecords;
 import io.quorlite.internal.support.Futures;
 import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.error.ErrorTranslator;
-import io.quorlite.node.internal.support.error.ExitCode;
 import io.quorlite.system.SystemTxn;
 import java.io.IOException;
 import java.time.Duration;
@@ -43,9 +45,13 @@ public final class DatastoreWaits {
             if (!(Futures.unwrap(e) instanceof DatastoreException failure)) {
                 throw ErrorTranslator.toAgentException(e);
             }
-            ExitCode exitCode = exitCode(failure.kind());
-            String prefix = exitCode == ExitCode.REFUSED_UNSAFE ? "Refused: " : "";
-            throw new AgentException(exitCode, failure.kind().name(), prefix + what + ": " + failure.getMessage(), "");
+            ErrorKind kind = kind(failure.kind());
+            String prefix = kind == ErrorKind.REFUSED_UNSAFE ? "Refused: " : "";
+            throw new AgentException(
+                    kind,
+                    failure.kind().name(),
+                    ErrorTranslator.advice(failure).map(causes -> prefix + what + ": " + failure.getMessage()),
+                    "");
         }
     }
 
@@ -74,22 +80,22 @@ public final class DatastoreWaits {
             return awaitResult(future, "the cluster rejected the change");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new AgentException(ExitCode.INTERRUPTED, "interrupted while waiting for the cluster");
+            throw new AgentException(ErrorKind.INTERRUPTED, "interrupted while waiting for the cluster");
         } catch (AgentException e) {
-            throw switch (e.exitCode()) {
+            throw switch (e.kind()) {
                 case TIMEOUT ->
                     new AgentException(
-                            ExitCode.TIMEOUT,
+                            ErrorKind.TIMEOUT,
                             "OUTCOME_UNKNOWN",
                             "The request timed out and its outcome is unknown: the cluster may have applied it, or"
                                     + " may still apply it.",
                             "It is safe to run the same command again.");
                 case NO_LEADER ->
                     new AgentException(
-                            ExitCode.NO_LEADER,
+                            ErrorKind.NO_LEADER,
                             "NO_LEADER",
                             "The cluster currently has no leader, so it cannot accept changes.",
-                            "To find the cause: node-agent status");
+                            Advice.of("To find the cause: ", Step.of("status")));
                 default -> e;
             };
         }
@@ -104,14 +110,14 @@ public final class DatastoreWaits {
         }
     }
 
-    private static ExitCode exitCode(DatastoreException.Kind kind) {
+    private static ErrorKind kind(DatastoreException.Kind kind) {
         return switch (kind) {
-            case MEMBERSHIP -> ExitCode.REFUSED_UNSAFE;
-            case NO_LEADER, LEADER_CHANGED -> ExitCode.NO_LEADER;
-            case TIMEOUT, OUTCOME_UNKNOWN -> ExitCode.TIMEOUT;
-            case NO_SPACE -> ExitCode.NO_SPACE;
-            case COMPACTED, FUTURE_REVISION -> ExitCode.USAGE;
-            default -> ExitCode.INTERNAL_ERROR;
+            case MEMBERSHIP -> ErrorKind.REFUSED_UNSAFE;
+            case NO_LEADER, LEADER_CHANGED -> ErrorKind.NO_LEADER;
+            case TIMEOUT, OUTCOME_UNKNOWN -> ErrorKind.TIMEOUT;
+            case NO_SPACE -> ErrorKind.NO_SPACE;
+            case COMPACTED, FUTURE_REVISION -> ErrorKind.USAGE;
+            default -> ErrorKind.INTERNAL_ERROR;
         };
     }
 
@@ -143,9 +149,9 @@ public final class DatastoreWaits {
 
     private static AgentException timeout(String circumstances) {
         return new AgentException(
-                ExitCode.TIMEOUT,
+                ErrorKind.TIMEOUT,
                 "TIMEOUT",
                 "Timed out after " + TIMEOUT.toSeconds() + " s " + circumstances + ".",
-                "See: node-agent status");
+                Advice.of("See: ", Step.of("status")));
     }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.http.AdminResponse;
 import io.quorlite.node.internal.support.http.ErrorReply;
 import io.quorlite.node.internal.support.http.Json;
@@ -41,21 +41,21 @@ final class AdminClientTest {
     void writeWithLostResponseReportsUnknownOutcome() throws Exception {
         AgentException refusal = errorAfterDisconnect("DELETE");
 
-        assertThat(refusal.exitCode()).isEqualTo(ExitCode.TIMEOUT);
+        assertThat(refusal.kind()).isEqualTo(ErrorKind.TIMEOUT);
         assertThat(refusal.code()).isEqualTo(AdminClient.NO_ANSWER);
         assertThat(refusal.text()).contains("may have taken effect");
     }
 
     @Test
     void readWithLostResponseReportsUnreachable() throws Exception {
-        assertThat(errorAfterDisconnect("GET").exitCode()).isEqualTo(ExitCode.UNREACHABLE);
+        assertThat(errorAfterDisconnect("GET").kind()).isEqualTo(ErrorKind.UNREACHABLE);
     }
 
     @Test
     void missingSocketReportsUnreachable() {
         AgentException refusal = errorFrom(directory.resolve("none"), "DELETE");
 
-        assertThat(refusal.exitCode()).isEqualTo(ExitCode.UNREACHABLE);
+        assertThat(refusal.kind()).isEqualTo(ErrorKind.UNREACHABLE);
     }
 
     /** With TLS 1.3 the alert arrives when the response is read, but the request was not executed. */
@@ -67,7 +67,7 @@ final class AdminClientTest {
 
         AgentException refusal = client.failed(method, new AdminResponse.ResponseLostException(alert), LONG);
 
-        assertThat(refusal.exitCode()).isEqualTo(ExitCode.IDENTITY);
+        assertThat(refusal.kind()).isEqualTo(ErrorKind.IDENTITY);
     }
 
     @Test
@@ -86,14 +86,14 @@ final class AdminClientTest {
     /** Uses the response of release 0.1 to {@code kv get}. */
     @Test
     void reportsUnknownPathAsOlderNodeVersion() {
-        AgentException told = new AgentException(ExitCode.USAGE, "NOT_FOUND", "there is no /v1/keys/value", "");
+        AgentException told = new AgentException(ErrorKind.USAGE, "NOT_FOUND", "there is no /v1/keys/value", "");
         AdminResponse reply = new AdminResponse(404, Json.write(ErrorReply.of(told)));
         AdminClient here = new AdminClient(new Endpoint.Local(directory), null);
         AdminClient leader = new AdminClient(Endpoint.parse("https://127.0.0.1:2382"), null);
 
         AgentException refusal = here.error("/v1/keys/value?key=a", reply);
 
-        assertThat(refusal.exitCode()).isEqualTo(ExitCode.VERSION_SKEW);
+        assertThat(refusal.kind()).isEqualTo(ErrorKind.VERSION_SKEW);
         assertThat(refusal.text()).contains("older version", "node-agent restart");
         assertThat(leader.error("/v1/keys/value", reply).text())
                 .contains("https://127.0.0.1:2382", "Upgrade that node");

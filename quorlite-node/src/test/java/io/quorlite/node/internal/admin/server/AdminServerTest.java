@@ -10,7 +10,7 @@ import io.quorlite.node.internal.cluster.pki.LeafCertificates;
 import io.quorlite.node.internal.cluster.pki.LeafIdentity;
 import io.quorlite.node.internal.cluster.pki.TestPki;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.replication.PeerAddress;
 import io.quorlite.server.internal.access.CallerRole;
 import io.quorlite.testing.FreePorts;
@@ -140,7 +140,7 @@ final class AdminServerTest {
 
         assertThatThrownBy(() -> client.call("POST", "/v1/leader", null, LONG))
                 .isInstanceOfSatisfying(
-                        AgentException.class, e -> assertThat(e.exitCode()).isEqualTo(ExitCode.TIMEOUT))
+                        AgentException.class, e -> assertThat(e.kind()).isEqualTo(ErrorKind.TIMEOUT))
                 .hasMessageContainingAll("The node stopped", "outcome is unknown");
     }
 

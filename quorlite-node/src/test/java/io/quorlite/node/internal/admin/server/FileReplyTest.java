@@ -3,14 +3,14 @@ package io.quorlite.node.internal.admin.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorlite.jdbc.session.internal.TlsContexts;
+import io.quorlite.common.internal.TlsContexts;
 import io.quorlite.node.internal.admin.client.AdminClient;
 import io.quorlite.node.internal.admin.client.Endpoint;
 import io.quorlite.node.internal.cluster.pki.LeafCertificates;
 import io.quorlite.node.internal.cluster.pki.LeafIdentity;
 import io.quorlite.node.internal.cluster.pki.TestPki;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.replication.PeerAddress;
 import io.quorlite.server.internal.access.CallerRole;
 import io.quorlite.testing.FreePorts;
@@ -64,7 +64,7 @@ final class FileReplyTest {
                 return AdminReply.file(file);
             })
             .add("POST", "/v1/backups/ca", request -> {
-                throw new AgentException(ExitCode.CONFLICT, "there is none");
+                throw new AgentException(ErrorKind.CONFLICT, "there is none");
             }));
     private List<AdminClient> clients = List.of();
 

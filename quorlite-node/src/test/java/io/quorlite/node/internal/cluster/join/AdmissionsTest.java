@@ -3,9 +3,9 @@ package io.quorlite.node.internal.cluster.join;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorlite.common.internal.Pem;
 import io.quorlite.datastore.internal.Role;
 import io.quorlite.internal.membership.roles.MemberAttributes;
-import io.quorlite.jdbc.session.internal.Pem;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.node.internal.cluster.join.JoinFixture.JoiningNode;
 import io.quorlite.node.internal.cluster.pki.CaRecords;
@@ -15,8 +15,8 @@ import io.quorlite.node.internal.cluster.pki.TestPki;
 import io.quorlite.node.internal.cluster.token.JoinToken;
 import io.quorlite.node.internal.cluster.token.TokenSecret;
 import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.error.ErrorTranslator;
-import io.quorlite.node.internal.support.error.ExitCode;
 import io.quorlite.system.SystemRecord;
 import io.quorlite.system.SystemTxn;
 import io.quorlite.testing.RealTime;
@@ -74,7 +74,7 @@ class AdmissionsTest {
         JoinToken standby =
                 cluster.token(new JoinTokens.CreateRequest(JoinTokens.TTL, 1, Role.STANDBY, null, "", "n1"));
 
-        refused(() -> n2.join(standby), ExitCode.TOKEN, "is for a standby, but an arbiter is a voter");
+        refused(() -> n2.join(standby), ErrorKind.TOKEN, "is for a standby, but an arbiter is a voter");
         assertThat(attributes(n2.join(cluster.token()).invitation().memberId()).arbiter())
                 .isTrue();
     }
@@ -133,17 +133,17 @@ class AdmissionsTest {
         JoiningNode n2 = cluster.joiningNode("n2", "10.0.0.12:2380");
         JoinToken token = cluster.token();
 
-        refusedWith(n2, token, n -> n.version = "1.6.0", ExitCode.VERSION_SKEW, "Version 1.6.0 cannot join");
-        refusedWith(n2, token, n -> n.clockAheadMillis = 600_000, ExitCode.PREFLIGHT, "10 min ahead of the cluster's");
-        refusedWith(n2, token, n -> n.clockAheadMillis = -5_000, ExitCode.PREFLIGHT, "5 s behind the cluster's");
-        refusedWith(n2, token, n -> n.diskFreeBytes = 50 << 20, ExitCode.NO_SPACE, "needs 164 MiB");
+        refusedWith(n2, token, n -> n.version = "1.6.0", ErrorKind.VERSION_SKEW, "Version 1.6.0 cannot join");
+        refusedWith(n2, token, n -> n.clockAheadMillis = 600_000, ErrorKind.PREFLIGHT, "10 min ahead of the cluster's");
+        refusedWith(n2, token, n -> n.clockAheadMillis = -5_000, ErrorKind.PREFLIGHT, "5 s behind the cluster's");
+        refusedWith(n2, token, n -> n.diskFreeBytes = 50 << 20, ErrorKind.NO_SPACE, "needs 164 MiB");
         refused(
                 () -> cluster.joiningNode("n1", "10.0.0.12:2380").join(token),
-                ExitCode.CONFLICT,
+                ErrorKind.CONFLICT,
                 "The name n1 is taken by a member (10.0.0.11:2380)");
         refused(
                 () -> cluster.joiningNode("n2", "10.0.0.11:2380").join(token),
-                ExitCode.CONFLICT,
+                ErrorKind.CONFLICT,
                 "The address 10.0.0.11:2380 is taken");
 
         assertThat(cluster.admissions.tokens().get(token.id()).uses()).isEmpty();
@@ -168,7 +168,7 @@ class AdmissionsTest {
         n2.version = "1.3.0";
         refused(
                 () -> n2.join(cluster.token()),
-                ExitCode.VERSION_SKEW,
+                ErrorKind.VERSION_SKEW,
                 "cluster of version 1.4: the cluster's upgrade has been finalized");
 
         cluster.version("1.3");
@@ -181,7 +181,7 @@ class AdmissionsTest {
         n2.version = "1.5.0";
         refused(
                 () -> n2.join(cluster.token()),
-                ExitCode.VERSION_SKEW,
+                ErrorKind.VERSION_SKEW,
                 "cluster of version 1.3: the cluster's upgrade has not been finalized");
     }
 
@@ -193,7 +193,7 @@ class AdmissionsTest {
 
         new Revocations(cluster.records, cluster.now).revokeMember(3, "it was removed");
 
-        refused(() -> n2.join(stolen), ExitCode.TOKEN, "Token " + stolen.id() + " was revoked at ");
+        refused(() -> n2.join(stolen), ErrorKind.TOKEN, "Token " + stolen.id() + " was revoked at ");
         assertThat(cluster.admissions.tokens().get(stolen.id()).isRevoked()).isTrue();
         n2.join(others);
     }
@@ -215,16 +215,16 @@ class AdmissionsTest {
                 used.expires(),
                 used.endpoints());
 
-        refused(() -> n2.join(used), ExitCode.TOKEN, "was already used by n9 (10.0.0.12) at ");
-        refused(() -> n2.join(revoked), ExitCode.TOKEN, "Token " + revoked.id() + " was revoked at ");
+        refused(() -> n2.join(used), ErrorKind.TOKEN, "was already used by n9 (10.0.0.12) at ");
+        refused(() -> n2.join(revoked), ErrorKind.TOKEN, "Token " + revoked.id() + " was revoked at ");
         refused(
                 () -> n2.join(forged),
-                ExitCode.TOKEN,
+                ErrorKind.TOKEN,
                 "token " + expired.id() + " is unknown to this cluster, or its secret is wrong");
         cluster.now.advance(Duration.ofMinutes(74));
         refused(
                 () -> n2.join(expired),
-                ExitCode.TOKEN,
+                ErrorKind.TOKEN,
                 "Token " + expired.id() + " expired 14 min ago. Create a new one: [on a member] node-agent add-node");
     }
 
@@ -234,7 +234,7 @@ class AdmissionsTest {
 
         refused(
                 () -> cluster.joiningNode("n2", "10.0.0.12:2380").join(token),
-                ExitCode.TOKEN,
+                ErrorKind.TOKEN,
                 "is restricted to the node name n7, but this node is named n2");
         assertThat(cluster.joiningNode("n7", "10.0.0.17:2380").join(token)).isNotNull();
     }
@@ -260,7 +260,7 @@ class AdmissionsTest {
         assertThat(limit.isExceeded("a", 1_000_000_000)).isFalse();
         assertThat(limit.isExceeded("b", 0)).isFalse();
         JoiningNode n2 = cluster.joiningNode("n2", "10.0.0.12:2380");
-        refused(() -> n2.join(wrong), ExitCode.TOKEN, "its secret is wrong");
+        refused(() -> n2.join(wrong), ErrorKind.TOKEN, "its secret is wrong");
     }
 
     @Test
@@ -294,8 +294,7 @@ class AdmissionsTest {
                                 .join();
                         granted++;
                     } catch (ExecutionException e) {
-                        assertThat(ErrorTranslator.toAgentException(e).exitCode())
-                                .isEqualTo(ExitCode.CONFLICT);
+                        assertThat(ErrorTranslator.toAgentException(e).kind()).isEqualTo(ErrorKind.CONFLICT);
                     }
                 }
                 assertThat(granted).isEqualTo(1);
@@ -321,7 +320,7 @@ class AdmissionsTest {
 
         refused(
                 () -> cluster.joiningNode("n5", "10.0.0.15:2380").join(cluster.token()),
-                ExitCode.NO_LEADER,
+                ErrorKind.NO_LEADER,
                 "No quorum: 1 of 3 voters reachable (n1). Not reachable: n2, n3.");
     }
 
@@ -330,24 +329,27 @@ class AdmissionsTest {
         JoinToken token = cluster.token();
         cluster.leaderId = 0x12;
 
-        refused(() -> cluster.joiningNode("n2", "10.0.0.12:2380").join(token), ExitCode.NO_LEADER, "is not the leader");
+        refused(
+                () -> cluster.joiningNode("n2", "10.0.0.12:2380").join(token),
+                ErrorKind.NO_LEADER,
+                "is not the leader");
     }
 
     @Test
     void rejectsMalformedRequest() {
         JoinToken token = cluster.token();
-        refused(() -> cluster.joiningNode("n 2", "10.0.0.12:2380").join(token), ExitCode.USAGE, "is malformed: name");
-        refused(() -> cluster.joiningNode("n2", "10.0.0.12").join(token), ExitCode.USAGE, "is malformed");
+        refused(() -> cluster.joiningNode("n 2", "10.0.0.12:2380").join(token), ErrorKind.USAGE, "is malformed: name");
+        refused(() -> cluster.joiningNode("n2", "10.0.0.12").join(token), ErrorKind.USAGE, "is malformed");
         refused(
                 () -> cluster.admissions.admit(
                         new JoinRequest(null, null, null, null, null, null, null, null, null, 0, 0, 0, 0, false),
                         "10.0.0.12"),
-                ExitCode.USAGE,
+                ErrorKind.USAGE,
                 "is missing");
     }
 
     private static void refusedWith(
-            JoiningNode newcomer, JoinToken token, Consumer<JoiningNode> fault, ExitCode code, String message) {
+            JoiningNode newcomer, JoinToken token, Consumer<JoiningNode> fault, ErrorKind code, String message) {
         String version = newcomer.version;
         long free = newcomer.diskFreeBytes;
         fault.accept(newcomer);
@@ -357,10 +359,10 @@ class AdmissionsTest {
         newcomer.clockAheadMillis = 0;
     }
 
-    private static void refused(ThrowingCallable join, ExitCode code, String message) {
+    private static void refused(ThrowingCallable join, ErrorKind code, String message) {
         assertThatThrownBy(join).isInstanceOfSatisfying(AgentException.class, refusal -> {
             assertThat(refusal.getMessage()).contains(message);
-            assertThat(refusal.exitCode()).isEqualTo(code);
+            assertThat(refusal.kind()).isEqualTo(code);
         });
     }
 

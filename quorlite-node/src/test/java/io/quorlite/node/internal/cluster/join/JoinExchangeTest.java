@@ -19,7 +19,7 @@ import io.quorlite.node.internal.cluster.pki.ReloadingIdentity;
 import io.quorlite.node.internal.cluster.pki.TestPki;
 import io.quorlite.node.internal.cluster.token.JoinToken;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.replication.PeerAddress;
 import io.quorlite.testing.FreePorts;
 import io.quorlite.testing.Full;
@@ -111,7 +111,7 @@ class JoinExchangeTest {
 
         refused(
                 () -> exchange(token).send(at -> n2.request(token), TIMEOUT),
-                ExitCode.IDENTITY,
+                ErrorKind.IDENTITY,
                 intruder.address() + " presented CA " + other.ca.pin().brief() + ", but the token expects "
                         + token.pins().get(0).brief() + ". The connection may have been intercepted");
         assertThat(reached).isEmpty();
@@ -125,7 +125,7 @@ class JoinExchangeTest {
 
         refused(
                 () -> exchange(token).send(at -> n2.request(token), TIMEOUT),
-                ExitCode.IDENTITY,
+                ErrorKind.IDENTITY,
                 "presented a certificate that is not valid: No subject alternative names matching");
         assertThat(server.requests).isEmpty();
     }
@@ -156,7 +156,7 @@ class JoinExchangeTest {
         Server server = serve(identity.tls(), 0);
         JoinToken token = tokenFor(server.address());
 
-        refused(() -> exchange(token).send(at -> n2.request(token), TIMEOUT), ExitCode.IDENTITY, problem);
+        refused(() -> exchange(token).send(at -> n2.request(token), TIMEOUT), ErrorKind.IDENTITY, problem);
         assertThat(reached).isEmpty();
         assertThat(server.requests).isEmpty();
     }
@@ -182,7 +182,7 @@ class JoinExchangeTest {
 
         refused(
                 () -> exchange(token).send(at -> n2.request(token), TIMEOUT),
-                ExitCode.UNREACHABLE,
+                ErrorKind.UNREACHABLE,
                 "No member is reachable at the addresses in the token: ");
     }
 
@@ -194,7 +194,7 @@ class JoinExchangeTest {
 
         refused(
                 () -> exchange(token).send(at -> n2.request(token), TIMEOUT),
-                ExitCode.TOKEN,
+                ErrorKind.TOKEN,
                 "Token " + token.id() + " was already used by n9");
     }
 
@@ -233,7 +233,7 @@ class JoinExchangeTest {
 
         refused(
                 () -> exchange(token).send(at -> n2.request(token), TIMEOUT),
-                ExitCode.UNREACHABLE,
+                ErrorKind.UNREACHABLE,
                 "No member is reachable at the addresses in the token: " + server.address());
     }
 
@@ -260,9 +260,9 @@ class JoinExchangeTest {
                 try {
                     grant = exchange(token).send(at -> n2.request(token), TIMEOUT);
                 } catch (AgentException broken) {
-                    assertThat(broken.exitCode())
+                    assertThat(broken.kind())
                             .as("a link that breaks is no certificate that is wrong: " + broken.text())
-                            .isIn(ExitCode.UNREACHABLE, ExitCode.TIMEOUT);
+                            .isIn(ErrorKind.UNREACHABLE, ErrorKind.TIMEOUT);
                     assertThat(link.broken()).isLessThan(100);
                 }
             }
@@ -293,7 +293,7 @@ class JoinExchangeTest {
         } while (reached.isEmpty() && time.compareTo(TIMEOUT) < 0);
 
         assertThat(refusal).hasMessageContaining("may already have been admitted");
-        assertThat(refusal.exitCode()).isEqualTo(ExitCode.TIMEOUT);
+        assertThat(refusal.kind()).isEqualTo(ErrorKind.TIMEOUT);
     }
 
     /** To a host whose clock is ahead every token looks expired, so the cluster's clock must decide. */
@@ -306,7 +306,7 @@ class JoinExchangeTest {
 
         refused(
                 () -> ahead.send(at -> n2.request(token), TIMEOUT),
-                ExitCode.PREFLIGHT,
+                ErrorKind.PREFLIGHT,
                 "This host's clock is 2 d ahead of the cluster's");
     }
 
@@ -317,7 +317,7 @@ class JoinExchangeTest {
 
         refused(
                 () -> later.send(at -> n2.request(token), TIMEOUT),
-                ExitCode.TOKEN,
+                ErrorKind.TOKEN,
                 "Token " + token.id() + " expired 14 min ago.");
     }
 
@@ -330,10 +330,10 @@ class JoinExchangeTest {
     }
 
     private static void refused(
-            org.assertj.core.api.ThrowableAssert.ThrowingCallable join, ExitCode code, String message) {
+            org.assertj.core.api.ThrowableAssert.ThrowingCallable join, ErrorKind code, String message) {
         assertThatThrownBy(join).isInstanceOfSatisfying(AgentException.class, refusal -> {
             assertThat(refusal.getMessage()).contains(message);
-            assertThat(refusal.exitCode()).isEqualTo(code);
+            assertThat(refusal.kind()).isEqualTo(code);
         });
     }
 
@@ -398,13 +398,14 @@ class JoinExchangeTest {
             Object answer;
             try {
                 if (timesBusy.getAndDecrement() > 0) {
-                    throw new AgentException(ExitCode.UNREACHABLE, "BUSY", "too many requests; try again", "");
+                    throw new AgentException(ErrorKind.UNREACHABLE, "BUSY", "too many requests; try again", "");
                 }
                 answer = cluster.admissions.admit(
                         GSON.fromJson(request.substring(request.indexOf("\r\n\r\n")), JoinRequest.class), "10.0.0.12");
             } catch (AgentException refusal) {
                 status = "403 Forbidden";
-                answer = new ErrorBody(refusal.code(), refusal.exitCode().number(), refusal.text());
+                answer = new ErrorBody(
+                        refusal.code(), refusal.kind().number(), refusal.text().toString());
             }
             if (answersToLose.getAndDecrement() > 0) {
                 return;

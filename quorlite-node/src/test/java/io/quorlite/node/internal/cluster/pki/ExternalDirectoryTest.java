@@ -3,7 +3,7 @@ package io.quorlite.node.internal.cluster.pki;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorlite.jdbc.session.internal.Pem;
+import io.quorlite.common.internal.Pem;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,6 +3,7 @@ package io.quorlite.node.internal.cluster.pki;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.quorlite.common.internal.Pem;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.internal.Accounts;
 import io.quorlite.datastore.internal.MemberStore;
@@ -13,7 +14,6 @@ import io.quorlite.etcd.internal.ServerHostSettings;
 import io.quorlite.etcd.internal.auth.AccessConfig;
 import io.quorlite.etcd.internal.auth.TokenSettings;
 import io.quorlite.etcd.internal.host.RunningServer;
-import io.quorlite.jdbc.session.internal.Pem;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.JdkSensitive;
 import io.quorlite.testing.RealTime;

@@ -1,7 +1,7 @@
 package io.quorlite.node.internal.cluster.pki;
 
-import io.quorlite.jdbc.session.internal.Pem;
-import io.quorlite.jdbc.session.internal.TlsContexts;
+import io.quorlite.common.internal.Pem;
+import io.quorlite.common.internal.TlsContexts;
 import io.quorlite.tls.TlsIdentity;
 import java.math.BigInteger;
 import java.security.KeyPair;

@@ -4,6 +4,7 @@ import static io.quorlite.datastore.LoopbackCluster.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.quorlite.common.internal.Pem;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.ReadLevel;
 import io.quorlite.datastore.internal.MemberStore;
@@ -16,7 +17,6 @@ import io.quorlite.internal.sql.storage.SqlSalvage;
 import io.quorlite.internal.storage.sqlite.DatabaseFiles;
 import io.quorlite.internal.storage.sqlite.Throttle;
 import io.quorlite.internal.system.PrefixQuota;
-import io.quorlite.jdbc.session.internal.Pem;
 import io.quorlite.members.Release;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -130,7 +130,7 @@ class ConfigurationTest {
         assertThatThrownBy(() -> load(Map.of(), Map.of()))
                 .isInstanceOf(AgentException.class)
                 .hasMessage(file + ": unknown key 'cluster.failureDomian'; did you mean 'cluster.failureDomain'?")
-                .satisfies(e -> assertThat(((AgentException) e).exitCode()).isEqualTo(ExitCode.USAGE));
+                .satisfies(e -> assertThat(((AgentException) e).kind()).isEqualTo(ErrorKind.USAGE));
     }
 
     @Test

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.quorlite.datastore.DatastoreException;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.error.ErrorTranslator;
-import io.quorlite.node.internal.support.error.ExitCode;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,7 +22,7 @@ class DatastoreWaitsTest {
         "MEMBERSHIP, REFUSED_UNSAFE",
         "CORRUPT, INTERNAL_ERROR"
     })
-    void everyWaitGivesTheSameExitCode(DatastoreException.Kind kind, ExitCode expected) {
+    void everyWaitGivesTheSameExitCode(DatastoreException.Kind kind, ErrorKind expected) {
         CompletableFuture<Void> failed = CompletableFuture.failedFuture(new DatastoreException(kind, "the reason"));
 
         List<Throwable> errors = List.of(
@@ -30,6 +30,6 @@ class DatastoreWaitsTest {
                 catchThrowable(() -> DatastoreWaits.awaitOrThrowIo(failed, "writing")),
                 catchThrowable(() -> DatastoreWaits.awaitRepeatable(failed)));
 
-        assertThat(errors).extracting(ErrorTranslator::exitCode).containsOnly(expected);
+        assertThat(errors).extracting(ErrorTranslator::kind).containsOnly(expected);
     }
 }

@@ -1,8 +1,8 @@
 package io.quorlite.jdbc.session.internal.remote;
 
+import io.quorlite.common.internal.ByteReader;
 import io.quorlite.jdbc.session.Condition;
 import io.quorlite.jdbc.session.SessionException;
-import io.quorlite.jdbc.session.internal.ByteReader;
 import java.util.function.LongConsumer;
 
 /** Charges the decoded values of a session's running call to the {@link SessionHost}. Not thread-safe. */

@@ -1,6 +1,6 @@
 package io.quorlite.jdbc.session.internal.remote;
 
-import io.quorlite.jdbc.session.internal.HeapBudget;
+import io.quorlite.common.internal.HeapBudget;
 import java.time.Duration;
 
 /**

@@ -1,11 +1,11 @@
 package io.quorlite.jdbc.session.internal.remote;
 
+import io.quorlite.common.internal.ByteWriter;
+import io.quorlite.common.internal.TooLongException;
 import io.quorlite.jdbc.session.Condition;
 import io.quorlite.jdbc.session.Session;
 import io.quorlite.jdbc.session.SessionException;
-import io.quorlite.jdbc.session.internal.ByteWriter;
 import io.quorlite.jdbc.session.internal.RequestEffects;
-import io.quorlite.jdbc.session.internal.TooLongException;
 import io.quorlite.jdbc.session.internal.remote.SessionCall.Commit;
 import io.quorlite.jdbc.session.internal.remote.SessionCall.Describe;
 import io.quorlite.jdbc.session.internal.remote.SessionCall.Execute;

@@ -1,6 +1,6 @@
 package io.quorlite.jdbc.session.internal.remote;
 
-import io.quorlite.jdbc.session.internal.ByteReader;
+import io.quorlite.common.internal.ByteReader;
 
 /** Thrown if a message of the remote SQL protocol cannot be decoded. */
 final class MalformedMessageException extends RuntimeException {

@@ -1,7 +1,7 @@
 package io.quorlite.jdbc.session.internal.remote;
 
-import io.quorlite.jdbc.session.internal.ByteReader;
-import io.quorlite.jdbc.session.internal.ByteWriter;
+import io.quorlite.common.internal.ByteReader;
+import io.quorlite.common.internal.ByteWriter;
 
 /**
  * A message from a remote SQL client to the server ({@link SessionHost}), and its wire format. It starts a call, polls

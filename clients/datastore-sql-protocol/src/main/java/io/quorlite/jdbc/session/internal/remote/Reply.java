@@ -1,8 +1,8 @@
 package io.quorlite.jdbc.session.internal.remote;
 
+import io.quorlite.common.internal.ByteReader;
+import io.quorlite.common.internal.ByteWriter;
 import io.quorlite.jdbc.session.SessionException;
-import io.quorlite.jdbc.session.internal.ByteReader;
-import io.quorlite.jdbc.session.internal.ByteWriter;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,12 +1,12 @@
 package io.quorlite.jdbc.session.internal.remote;
 
+import io.quorlite.common.internal.ByteReader;
+import io.quorlite.common.internal.ByteWriter;
 import io.quorlite.jdbc.session.Condition;
 import io.quorlite.jdbc.session.Request;
 import io.quorlite.jdbc.session.SessionException;
 import io.quorlite.jdbc.session.Transaction;
 import io.quorlite.jdbc.session.Transaction.ReadLevel;
-import io.quorlite.jdbc.session.internal.ByteReader;
-import io.quorlite.jdbc.session.internal.ByteWriter;
 import io.quorlite.jdbc.session.internal.DecimalText;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.quorlite.jdbc.session.internal.remote;
 
+import io.quorlite.common.internal.LargeStack;
 import io.quorlite.jdbc.session.Condition;
 import io.quorlite.jdbc.session.SessionException;
 import io.quorlite.jdbc.session.SessionSource;
-import io.quorlite.jdbc.session.internal.LargeStack;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;

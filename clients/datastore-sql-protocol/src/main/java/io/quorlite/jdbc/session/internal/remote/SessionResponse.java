@@ -1,6 +1,9 @@
 package io.quorlite.jdbc.session.internal.remote;
 
+import io.quorlite.common.internal.ByteReader;
+import io.quorlite.common.internal.ByteWriter;
 import io.quorlite.jdbc.session.Column;
+import io.quorlite.jdbc.session.Condition;
 import io.quorlite.jdbc.session.Description;
 import io.quorlite.jdbc.session.Page;
 import io.quorlite.jdbc.session.Results;
@@ -8,8 +11,6 @@ import io.quorlite.jdbc.session.Results.Result;
 import io.quorlite.jdbc.session.Results.Rows;
 import io.quorlite.jdbc.session.Session;
 import io.quorlite.jdbc.session.SessionException;
-import io.quorlite.jdbc.session.internal.ByteReader;
-import io.quorlite.jdbc.session.internal.ByteWriter;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -44,11 +45,19 @@ final class SessionResponse {
     private SessionResponse() {}
 
     static void write(ByteWriter out, SessionException failure) {
-        out.text(failure.sqlState()).number(failure.code()).text(failure.getMessage());
+        out.text(failure.sqlState())
+                .number(failure.code())
+                .text(failure.getMessage())
+                .octet(failure.isLeaderChange() ? 1 : 0);
     }
 
     static SessionException failure(ByteReader in) {
-        return new SessionException(in.text(), in.integer(), in.text());
+        SessionException failure = new SessionException(in.text(), in.integer(), in.text());
+        // A leader of the previous release sends no flag.
+        boolean leaderChange = in.remaining() > 0
+                ? in.octet() != 0
+                : failure.is(Condition.CONFLICT) && failure.getMessage().contains("the leader changed");
+        return leaderChange ? SessionException.ofLeaderChange(failure.getMessage()) : failure;
     }
 
     static void write(ByteWriter out, Results results) {

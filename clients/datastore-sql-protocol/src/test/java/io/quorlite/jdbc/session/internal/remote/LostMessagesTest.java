@@ -3,6 +3,7 @@ package io.quorlite.jdbc.session.internal.remote;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.quorlite.common.internal.ByteReader;
 import io.quorlite.jdbc.session.Condition;
 import io.quorlite.jdbc.session.PlainSessionSource;
 import io.quorlite.jdbc.session.Request;
@@ -12,7 +13,6 @@ import io.quorlite.jdbc.session.SessionException;
 import io.quorlite.jdbc.session.SessionSource;
 import io.quorlite.jdbc.session.Transaction;
 import io.quorlite.jdbc.session.Transaction.ReadLevel;
-import io.quorlite.jdbc.session.internal.ByteReader;
 import io.quorlite.jdbc.session.internal.remote.DirectTransport.Fate;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;

@@ -1,5 +1,7 @@
 package io.quorlite.jdbc.session.internal.remote;
 
+import io.quorlite.common.internal.ByteReader;
+import io.quorlite.common.internal.ByteWriter;
 import io.quorlite.jdbc.session.Column;
 import io.quorlite.jdbc.session.Condition;
 import io.quorlite.jdbc.session.Description;
@@ -11,8 +13,6 @@ import io.quorlite.jdbc.session.Results.Rows;
 import io.quorlite.jdbc.session.SessionException;
 import io.quorlite.jdbc.session.Transaction;
 import io.quorlite.jdbc.session.Transaction.ReadLevel;
-import io.quorlite.jdbc.session.internal.ByteReader;
-import io.quorlite.jdbc.session.internal.ByteWriter;
 import io.quorlite.jdbc.session.internal.ChangePoll;
 import io.quorlite.jdbc.session.internal.DecimalText;
 import io.quorlite.testing.fuzz.FuzzTarget;

@@ -2,7 +2,7 @@ package io.quorlite.node.internal.data.backup.continuous;
 
 import io.quorlite.internal.backup.changes.ClockBreak;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -161,7 +161,7 @@ final class ClockRuns {
                         + ", or --to-revision.");
     }
 
-    static AgentException uncertain(String message, String hint) {
-        return new AgentException(ExitCode.USAGE, "AMBIGUOUS_POINT", message, hint);
+    static AgentException uncertain(String message, CharSequence hint) {
+        return new AgentException(ErrorKind.USAGE, "AMBIGUOUS_POINT", message, hint);
     }
 }

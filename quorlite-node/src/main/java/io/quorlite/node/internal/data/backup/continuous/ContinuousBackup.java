@@ -1,5 +1,7 @@
 package io.quorlite.node.internal.data.backup.continuous;
 
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.node.internal.cluster.settings.ClusterSettings;
 import io.quorlite.node.internal.cluster.settings.SharedSettings;
@@ -9,7 +11,7 @@ import io.quorlite.node.internal.host.config.Configuration;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.host.config.SettingKey;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.records.DatastoreWaits;
 import io.quorlite.system.SystemRecord;
 import java.io.IOException;
@@ -76,10 +78,10 @@ public final class ContinuousBackup implements AutoCloseable {
         }
         if (running == null) {
             throw new AgentException(
-                    ExitCode.USAGE,
+                    ErrorKind.USAGE,
                     "NOT_CONTINUOUS",
                     "Cannot run a drill: the continuous backup is off.",
-                    "To turn it on: node-agent config set backup.continuous.target=TARGET");
+                    Advice.of("To turn it on: ", Step.of("config set", "backup.continuous.target=TARGET")));
         }
         return running.drill().run();
     }

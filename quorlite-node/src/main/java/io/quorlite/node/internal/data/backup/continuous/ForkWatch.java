@@ -1,8 +1,9 @@
 package io.quorlite.node.internal.data.backup.continuous;
 
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.datastore.SystemRecords;
 import io.quorlite.internal.support.Loggers;
-import io.quorlite.internal.support.Suggestion;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.node.internal.support.records.DatastoreWaits;
 import io.quorlite.node.internal.support.records.RecordJson;
@@ -33,7 +34,7 @@ final class ForkWatch {
     record Fork(String targetId, String problem) {}
 
     /** A conflict between timelines, and the commands that end it. */
-    record Dispute(String finding, String advice) {}
+    record Dispute(String finding, Advice advice) {}
 
     private final BackupContext context;
     private final ExecutorService threads;
@@ -157,23 +158,29 @@ final class ForkWatch {
             return null;
         }
         String target = context.target().location("");
-        StringBuilder advice = new StringBuilder("Stop any other cluster that uses the target. ");
+        Advice advice = Advice.of("Stop any other cluster that uses the target. ");
         for (Branch other : Branch.candidates(rivals)) {
-            advice.append("To take timeline " + other.number() + " in place of this cluster's data: node-agent restore "
-                    + Suggestion.quoted(target) + " --timeline " + other.number() + " --other-cluster\n");
+            advice = Advice.of(
+                    advice,
+                    "To take timeline " + other.number() + " in place of this cluster's data: ",
+                    Step.of("restore", Step.quoted(target), "--timeline " + other.number(), "--other-cluster"),
+                    "\n");
         }
         Branch newest = all.get(all.size() - 1);
         TargetMarker marker = newest.marker(context.key().envelope());
-        advice.append("To keep this cluster's data and drop the other changes: ")
-                .append(
-                        marker == null
-                                ? "delete timeline " + newest.number()
-                                : "node-agent config set backup.continuous.continues="
-                                        + new Predecessors(marker.history(), Branch.ends(rivals)).text());
+        advice = Advice.of(
+                advice,
+                "To keep this cluster's data and drop the other changes: ",
+                marker == null
+                        ? "delete timeline " + newest.number()
+                        : Step.of(
+                                "config set",
+                                "backup.continuous.continues="
+                                        + new Predecessors(marker.history(), Branch.ends(rivals)).text()));
         return new Dispute(
                 "this cluster has timeline " + mine.number() + " of the backup in " + target + ", but "
                         + String.join("; ", findings),
-                advice.toString());
+                advice);
     }
 
     private void publish(TimelineClaim.Own own, @Nullable String problem) throws IOException {

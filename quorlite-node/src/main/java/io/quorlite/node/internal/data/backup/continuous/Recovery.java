@@ -2,12 +2,13 @@ package io.quorlite.node.internal.data.backup.continuous;
 
 import io.quorlite.backup.Backup;
 import io.quorlite.backup.DamagedBackupException;
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.internal.auth.AccessState;
 import io.quorlite.internal.backup.Passphrase;
 import io.quorlite.internal.backup.WrongPassphraseException;
 import io.quorlite.internal.backup.changes.RecoveryPoint;
 import io.quorlite.internal.storage.sqlite.Throttle;
-import io.quorlite.internal.support.Suggestion;
 import io.quorlite.node.internal.cluster.settings.SharedSettings;
 import io.quorlite.node.internal.data.backup.format.Envelope;
 import io.quorlite.node.internal.data.backup.format.NotEncryptedException;
@@ -142,7 +143,7 @@ public final class Recovery {
             throw TimelineReplay.outside(
                     "The continuous backup in " + target.location("") + " has no "
                             + (options.timeline == 0 ? "base backup." : "timeline " + options.timeline + "."),
-                    "To see its timelines: node-agent backup list " + Suggestion.quoted(target.location("")));
+                    Advice.of("To see its timelines: ", Step.of("backup list", Step.quoted(target.location("")))));
         }
         lastRevision = revision;
         chosen = timelines.get(timelines.size() - 1);
@@ -222,7 +223,9 @@ public final class Recovery {
             throw TimelineReplay.outside(
                     "The continuous backup in " + target.location("")
                             + " has no base backup, so it cannot be restored.",
-                    "If the cluster is running, see why the first upload has not finished: node-agent status");
+                    Advice.of(
+                            "If the cluster is running, see why the first upload has not finished: ",
+                            Step.of("status")));
         } else if (point.isTime()) {
             placed = chooseByTime(point);
         } else {
@@ -349,12 +352,13 @@ public final class Recovery {
         if (rivalry != null) {
             throw ClockRuns.uncertain(
                     "The backup has two " + states + ": " + rivalry + ".",
-                    "Choose "
-                            + choices.stream()
-                                    .map(one -> "--timeline " + one.number())
-                                    .collect(Collectors.joining(" or "))
-                            + ". To see the timelines: node-agent backup list "
-                            + Suggestion.quoted(target.location("")));
+                    Advice.of(
+                            "Choose "
+                                    + choices.stream()
+                                            .map(one -> "--timeline " + one.number())
+                                            .collect(Collectors.joining(" or "))
+                                    + ". To see the timelines: ",
+                            Step.of("backup list", Step.quoted(target.location("")))));
         }
     }
 

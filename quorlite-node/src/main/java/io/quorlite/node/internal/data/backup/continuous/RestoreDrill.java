@@ -1,6 +1,8 @@
 package io.quorlite.node.internal.data.backup.continuous;
 
 import io.quorlite.backup.Backup;
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.datastore.IndexMemory;
 import io.quorlite.datastore.internal.HashResult;
 import io.quorlite.datastore.internal.MemberStore;
@@ -17,7 +19,7 @@ import io.quorlite.node.internal.data.backup.continuous.UploadState.Progress;
 import io.quorlite.node.internal.host.config.DurationText;
 import io.quorlite.node.internal.host.config.Sizes;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.records.DatastoreWaits;
 import io.quorlite.node.internal.support.records.RecordJson;
 import io.quorlite.system.SystemRecord;
@@ -151,7 +153,7 @@ public final class RestoreDrill {
     Proof run() throws IOException, InterruptedException {
         if (BackupMembers.isExempt(store)) {
             throw new AgentException(
-                    ExitCode.USAGE,
+                    ErrorKind.USAGE,
                     "ARBITER",
                     "Cannot run a drill on " + context.node() + ": it is an arbiter.",
                     "Run it on another node.");
@@ -161,22 +163,22 @@ public final class RestoreDrill {
         Base base = progress().base();
         if (base == null) {
             throw new AgentException(
-                    ExitCode.CONFLICT,
+                    ErrorKind.CONFLICT,
                     "NO_BASE_BACKUP",
                     "The continuous backup has no base backup yet.",
-                    "See: node-agent status");
+                    Advice.of("See: ", Step.of("status")));
         }
         String lack = lack(base);
         if (lack != null) {
             throw new AgentException(
-                    ExitCode.NO_SPACE,
+                    ErrorKind.NO_SPACE,
                     "NO_SPACE",
                     "Cannot run a drill on " + context.node() + ": " + lack + ".",
                     "Run it on another node.");
         }
         if (!idle.tryAcquire()) {
             throw new AgentException(
-                    ExitCode.CONFLICT,
+                    ErrorKind.CONFLICT,
                     "DRILL_IN_PROGRESS",
                     "A drill is already running on " + context.node() + ".",
                     "");
@@ -306,7 +308,9 @@ public final class RestoreDrill {
             throw ClockRuns.uncertain(
                     "The backup is not proven: timeline " + own.timeline().number()
                             + " has changes that this cluster lacks, as after a rollback or a copy of its disks.",
-                    "Stop any copy of this cluster. The choices appear within two minutes in: node-agent status");
+                    Advice.of(
+                            "Stop any copy of this cluster. The choices appear within two minutes in: ",
+                            Step.of("status")));
         }
     }
 
@@ -335,7 +339,7 @@ public final class RestoreDrill {
     }
 
     private static AgentException failed(String message) {
-        return new AgentException(ExitCode.CORRUPTION, "DAMAGED_BACKUP", message, "");
+        return new AgentException(ErrorKind.CORRUPTION, "DAMAGED_BACKUP", message, "");
     }
 
     /**

@@ -1,9 +1,9 @@
 package io.quorlite.node.internal.data.backup.continuous;
 
 import io.quorlite.backup.DamagedBackupException;
+import io.quorlite.common.internal.Step;
 import io.quorlite.internal.backup.WrongPassphraseException;
 import io.quorlite.internal.backup.changes.ChangeStreams;
-import io.quorlite.internal.support.Suggestion;
 import io.quorlite.node.internal.data.backup.continuous.UploadState.Progress;
 import io.quorlite.node.internal.data.backup.format.Envelope;
 import io.quorlite.node.internal.data.backup.format.NotEncryptedException;
@@ -178,8 +178,8 @@ final class TimelineClaim {
         if (target.location("").equals(state.knownLocation()) && !isRenewed(state)) {
             throw new IOException("the backup in " + target.location("")
                     + " is gone, so nothing is written there. Mount the share or put the objects back, and the uploads"
-                    + " continue. To start a new backup there instead: node-agent config set backup.continuous.continues="
-                    + renewal(state));
+                    + " continue. To start a new backup there instead: "
+                    + Step.of("config set", "backup.continuous.continues=" + renewal(state)));
         }
     }
 
@@ -241,8 +241,9 @@ final class TimelineClaim {
                     + (marker.cluster().equals(clusterId)
                             ? "this cluster from before it was recreated"
                             : "another cluster, " + marker.cluster())
-                    + ". To bring that data back: node-agent restore " + Suggestion.quoted(target.location(""))
-                    + " --other-cluster. Otherwise set backup.continuous.target to an empty directory or prefix, or make this cluster's"
+                    + ". To bring that data back: "
+                    + Step.of("restore", Step.quoted(target.location("")), "--other-cluster")
+                    + ". Otherwise set backup.continuous.target to an empty directory or prefix, or make this cluster's"
                     + " data REPLACE that backup with backup.continuous.continues=" + marker.history());
         }
         requireSamePassphrase(marker);

@@ -15,7 +15,7 @@ import io.quorlite.node.internal.data.backup.format.NotEncryptedException;
 import io.quorlite.node.internal.data.backup.format.PassphraseRequiredException;
 import io.quorlite.node.internal.data.backup.targets.ArchivedObjectException;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -415,7 +415,7 @@ final class TimelineReplay {
         listener.reachable(timeline.number(), e.goodIndex());
         String good = RecoveryTime.format(e.goodMillis());
         return new AgentException(
-                ExitCode.CORRUPTION,
+                ErrorKind.CORRUPTION,
                 "HASH_MISMATCH",
                 "The segment " + timeline.location(segment.name()) + " does not continue the history before it: "
                         + e.getMessage()
@@ -432,7 +432,7 @@ final class TimelineReplay {
 
     private AgentException archived(String message, String alternative) {
         return new AgentException(
-                ExitCode.CONFLICT,
+                ErrorKind.CONFLICT,
                 "ARCHIVED_OBJECT",
                 message,
                 alternative + "To use the archived object, make it and the later archived objects in "
@@ -441,10 +441,10 @@ final class TimelineReplay {
     }
 
     private static AgentException corrupt(String message, String hint) {
-        return new AgentException(ExitCode.CORRUPTION, "DAMAGED_BACKUP", message, hint);
+        return new AgentException(ErrorKind.CORRUPTION, "DAMAGED_BACKUP", message, hint);
     }
 
-    static AgentException outside(String message, String hint) {
-        return new AgentException(ExitCode.USAGE, "NOT_IN_BACKUP", message, hint);
+    static AgentException outside(String message, CharSequence hint) {
+        return new AgentException(ErrorKind.USAGE, "NOT_IN_BACKUP", message, hint);
     }
 }

@@ -1,6 +1,6 @@
 package io.quorlite.node.internal.data.backup.targets;
 
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 
 /**
  * Thrown if an object exists, but is in an S3 archive storage class, as after a lifecycle rule's transition. The object
@@ -16,7 +16,7 @@ public final class ArchivedObjectException extends TargetException {
 
     /** @param location the object's URL, with its version if that is not the current one */
     ArchivedObjectException(String location) {
-        super(ExitCode.CONFLICT, "cannot read " + location + ": " + PROBLEM);
+        super(ErrorKind.CONFLICT, "cannot read " + location + ": " + PROBLEM);
         this.location = location;
     }
 

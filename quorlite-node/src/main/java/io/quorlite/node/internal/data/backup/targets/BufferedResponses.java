@@ -1,7 +1,7 @@
 package io.quorlite.node.internal.data.backup.targets;
 
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -32,7 +32,7 @@ final class BufferedResponses implements ExecutionInterceptor {
             byte[] bytes = body.readNBytes(BODY_BYTES_MAX + 1);
             if (bytes.length > BODY_BYTES_MAX) {
                 throw new AgentException(
-                        ExitCode.USAGE,
+                        ErrorKind.USAGE,
                         "the response has more than " + (BODY_BYTES_MAX >> 20) + " MiB; check the endpoint");
             }
             return Optional.of(new ByteArrayInputStream(bytes));

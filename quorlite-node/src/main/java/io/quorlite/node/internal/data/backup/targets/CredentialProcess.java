@@ -4,7 +4,7 @@ import com.google.gson.Gson;
 import com.google.gson.annotations.SerializedName;
 import io.quorlite.node.internal.host.config.DurationText;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -140,7 +140,7 @@ final class CredentialProcess implements AwsCredentialsProvider, SdkAutoCloseabl
 
     private AgentException failure(String problem) {
         return new AgentException(
-                ExitCode.TOKEN,
+                ErrorKind.TOKEN,
                 "the credential_process of profile '" + profile + "' " + problem
                         + "; run it as the same user to see why");
     }

@@ -1,7 +1,7 @@
 package io.quorlite.node.internal.data.backup.targets;
 
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.UnknownHostException;
@@ -90,7 +90,7 @@ final class S3Connection implements AutoCloseable {
         try {
             return credentials.property(property).map(parser);
         } catch (IllegalArgumentException e) {
-            throw new AgentException(ExitCode.USAGE, property + " in the AWS profile " + e.getMessage());
+            throw new AgentException(ErrorKind.USAGE, property + " in the AWS profile " + e.getMessage());
         }
     }
 

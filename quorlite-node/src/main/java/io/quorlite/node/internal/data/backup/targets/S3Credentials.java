@@ -1,8 +1,8 @@
 package io.quorlite.node.internal.data.backup.targets;
 
 import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.error.ErrorTranslator;
-import io.quorlite.node.internal.support.error.ExitCode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -78,7 +78,7 @@ final class S3Credentials implements AwsCredentialsProvider, AutoCloseable {
             resolving.lockInterruptibly();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new AgentException(ExitCode.INTERRUPTED, "the wait for credentials was interrupted");
+            throw new AgentException(ErrorKind.INTERRUPTED, "the wait for credentials was interrupted");
         }
         try {
             return resolve(currentSource());
@@ -201,14 +201,14 @@ final class S3Credentials implements AwsCredentialsProvider, AutoCloseable {
         } catch (RuntimeException e) {
             Matcher line = Pattern.compile("line \\d+").matcher(String.valueOf(e.getMessage()));
             throw new AgentException(
-                    ExitCode.USAGE,
+                    ErrorKind.USAGE,
                     file + (line.find() ? ", " + line.group() : "") + ": expected a profile such as [default], followed"
                             + " by lines such as aws_access_key_id = ID");
         }
     }
 
     private static AgentException missing(String message) {
-        return new AgentException(ExitCode.TOKEN, message);
+        return new AgentException(ErrorKind.TOKEN, message);
     }
 
     /** Returns the credentials in use, so that they can be removed from a server's error message. */

@@ -1,7 +1,7 @@
 package io.quorlite.node.internal.data.backup.targets;
 
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -93,7 +93,7 @@ final class S3Download extends InputStream {
         if (!first.eTag().equals(next.eTag()) || !continues) {
             body.abort();
             throw errors.apply(new AgentException(
-                    ExitCode.OVERTAKEN,
+                    ErrorKind.OVERTAKEN,
                     continues
                             ? "the object was replaced during the download; retry"
                             : "the connection broke, and the server cannot resume a download; retry"));

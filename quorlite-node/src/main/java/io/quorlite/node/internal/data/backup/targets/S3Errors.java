@@ -3,7 +3,7 @@ package io.quorlite.node.internal.data.backup.targets;
 import io.quorlite.internal.support.CertificateDates;
 import io.quorlite.node.internal.host.config.DurationText;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.UnknownHostException;
@@ -76,20 +76,20 @@ final class S3Errors {
         Throwable root = failure;
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof AgentException e) {
-                return new TargetException(e.exitCode(), action + ": " + e.getMessage());
+                return new TargetException(e.kind(), action + ": " + e.getMessage());
             }
             if (cause instanceof AwsServiceException e) {
                 return rejected(action, e);
             }
             if (cause instanceof SocketTimeoutException) {
                 return new TargetException(
-                        ExitCode.TIMEOUT,
+                        ErrorKind.TIMEOUT,
                         action + ": " + server + " did not respond for " + DurationText.format(limits.stall())
                                 + "; check the server and the network");
             }
             if (cause instanceof CertificateException || cause instanceof SSLPeerUnverifiedException) {
                 return new TargetException(
-                        ExitCode.IDENTITY,
+                        ErrorKind.IDENTITY,
                         action + ": the certificate of " + server + " is not trusted"
                                 + CertificateDates.explain(cause)
                                         .map(": "::concat)
@@ -103,7 +103,7 @@ final class S3Errors {
                 : detail(Objects.requireNonNullElse(
                         root.getMessage(), root.getClass().getSimpleName()));
         return new TargetException(
-                ExitCode.UNREACHABLE,
+                ErrorKind.UNREACHABLE,
                 action + ": the request to " + server + " failed (" + reason + "); check the endpoint and the network");
     }
 
@@ -118,36 +118,36 @@ final class S3Errors {
                 .map(AwsErrorDetails::sdkHttpResponse)
                 .flatMap(response -> response.firstMatchingHeader("x-amz-bucket-region"));
         if (status == 507 || FULL.matcher(code).matches()) {
-            return new TargetException(ExitCode.NO_SPACE, start + "free some space, or raise the bucket's quota");
+            return new TargetException(ErrorKind.NO_SPACE, start + "free some space, or raise the bucket's quota");
         }
         if (code.equals("NoSuchBucket")) {
-            return new TargetException(ExitCode.USAGE, start + "create the bucket, or correct its name");
+            return new TargetException(ErrorKind.USAGE, start + "create the bucket, or correct its name");
         }
         if (status == 301
                 || status == 307
                 || REGION.contains(code)
                 || (status == 400 && text.toLowerCase(Locale.ROOT).contains("region"))) {
             return new TargetException(
-                    ExitCode.USAGE,
+                    ErrorKind.USAGE,
                     start + "set backup.s3.region or --s3-region to "
                             + region.map(this::detail).orElse("the bucket's region"));
         }
         if (code.equals("RequestTimeTooSkewed")) {
-            return new TargetException(ExitCode.TOKEN, start + "correct this host's clock");
+            return new TargetException(ErrorKind.TOKEN, start + "correct this host's clock");
         }
         if (status == 407) {
-            return new TargetException(ExitCode.TOKEN, start + "check the user name and password in the proxy's URL");
+            return new TargetException(ErrorKind.TOKEN, start + "check the user name and password in the proxy's URL");
         }
         if (CREDENTIALS.contains(code)) {
-            return new TargetException(ExitCode.TOKEN, start + "check the access key and the secret key");
+            return new TargetException(ErrorKind.TOKEN, start + "check the access key and the secret key");
         }
         if (status == 401 || status == 403) {
-            return new TargetException(ExitCode.TOKEN, start + "check the credentials' permissions for this bucket");
+            return new TargetException(ErrorKind.TOKEN, start + "check the credentials' permissions for this bucket");
         }
         // S3 can report a server error in the body of a response with the status 200
         return status >= 500 || status == 429 || SERVER.contains(code)
-                ? new TargetException(ExitCode.UNREACHABLE, start + "check the server's health and free space")
-                : new TargetException(ExitCode.USAGE, start + "check the endpoint and the path style");
+                ? new TargetException(ErrorKind.UNREACHABLE, start + "check the server's health and free space")
+                : new TargetException(ErrorKind.USAGE, start + "check the endpoint and the path style");
     }
 
     /** Returns text from the server or a library as one short line, without the credentials that it may repeat. */

@@ -1,6 +1,6 @@
 package io.quorlite.node.internal.data.backup.targets;
 
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.net.URI;
 import java.util.Locale;
 import java.util.Optional;
@@ -24,7 +24,7 @@ final class S3Proxies {
         if (new HostAlias(endpoint).isNeeded()) {
             if (settings.proxy() != null) {
                 throw new TargetException(
-                        ExitCode.USAGE,
+                        ErrorKind.USAGE,
                         "cannot reach " + endpoint
                                 + " through a proxy, because the host name has an underscore; use another name of the host");
             }

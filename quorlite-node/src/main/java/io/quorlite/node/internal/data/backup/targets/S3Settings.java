@@ -3,7 +3,7 @@ package io.quorlite.node.internal.data.backup.targets;
 import io.quorlite.node.internal.host.config.Configuration;
 import io.quorlite.node.internal.host.config.SettingKey;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
@@ -192,7 +192,7 @@ public record S3Settings(
                     return variable(name).map(parser);
                 }
             } catch (IllegalArgumentException e) {
-                throw new TargetException(ExitCode.USAGE, name + ": " + e.getMessage());
+                throw new TargetException(ErrorKind.USAGE, name + ": " + e.getMessage());
             }
         }
         return Optional.empty();

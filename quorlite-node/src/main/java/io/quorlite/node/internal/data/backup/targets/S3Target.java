@@ -2,8 +2,8 @@ package io.quorlite.node.internal.data.backup.targets;
 
 import io.quorlite.node.internal.data.backup.targets.BackupTarget.StoredObject;
 import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.error.ErrorTranslator;
-import io.quorlite.node.internal.support.error.ExitCode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
@@ -118,7 +118,7 @@ final class S3Target implements BackupTarget {
             while (true) {
                 ListObjectsV2Response page = client.listObjectsV2(request.build());
                 if (page.isTruncated() == null) {
-                    throw new AgentException(ExitCode.USAGE, "the response is not an S3 listing; check the endpoint");
+                    throw new AgentException(ErrorKind.USAGE, "the response is not an S3 listing; check the endpoint");
                 }
                 if (!consumer.test(page) || !page.isTruncated()) {
                     return;
@@ -128,7 +128,7 @@ final class S3Target implements BackupTarget {
                 }
                 if (page.nextContinuationToken() == null || !tokens.add(page.nextContinuationToken())) {
                     throw new AgentException(
-                            ExitCode.USAGE, "the server's listing has no next page; it must support ListObjectsV2");
+                            ErrorKind.USAGE, "the server's listing has no next page; it must support ListObjectsV2");
                 }
                 // the token includes the position, and some servers reject a request that has both
                 request.startAfter(null).continuationToken(page.nextContinuationToken());
@@ -338,7 +338,7 @@ final class S3Target implements BackupTarget {
             return new NoSuchFileException(location(name));
         }
         if (connection == null) {
-            return new TargetException(ErrorTranslator.exitCode(e), action + ": " + e.getMessage());
+            return new TargetException(ErrorTranslator.kind(e), action + ": " + e.getMessage());
         }
         return connection.errors().translate(action, e);
     }

@@ -1,9 +1,9 @@
 package io.quorlite.node.internal.data.backup.targets;
 
-import io.quorlite.jdbc.session.internal.Pem;
-import io.quorlite.jdbc.session.internal.TlsContexts;
+import io.quorlite.common.internal.Pem;
+import io.quorlite.common.internal.TlsContexts;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,7 +44,8 @@ final class S3Trust {
             }
         }
         if (cas.isEmpty()) {
-            throw new AgentException(ExitCode.IDENTITY, "the CA file " + caFile + " contains no valid PEM certificate");
+            throw new AgentException(
+                    ErrorKind.IDENTITY, "the CA file " + caFile + " contains no valid PEM certificate");
         }
         try {
             return TlsContexts.trusting(cas);
@@ -69,7 +70,7 @@ final class S3Trust {
             return TlsContexts.trusting(KeyStore.getInstance(file.toFile(), (char[]) null));
         } catch (GeneralSecurityException | IOException | IllegalArgumentException e) {
             throw new AgentException(
-                    ExitCode.IDENTITY,
+                    ErrorKind.IDENTITY,
                     "this host has no CA certificates; install ca-certificates, or set backup.s3.caFile or --s3-ca-file");
         }
     }

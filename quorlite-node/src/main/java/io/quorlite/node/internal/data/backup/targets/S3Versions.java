@@ -1,7 +1,7 @@
 package io.quorlite.node.internal.data.backup.targets;
 
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.HashMap;
@@ -94,7 +94,7 @@ final class S3Versions {
             }
             if (page.nextKeyMarker() == null || !markers.add(page.nextKeyMarker() + " " + page.nextVersionIdMarker())) {
                 throw new AgentException(
-                        ExitCode.USAGE, "the server's listing has no next page; it must support ListObjectVersions");
+                        ErrorKind.USAGE, "the server's listing has no next page; it must support ListObjectVersions");
             }
             request.keyMarker(page.nextKeyMarker()).versionIdMarker(page.nextVersionIdMarker());
         }

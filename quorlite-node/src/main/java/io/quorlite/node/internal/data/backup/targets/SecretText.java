@@ -2,8 +2,8 @@ package io.quorlite.node.internal.data.backup.targets;
 
 import io.quorlite.node.internal.host.config.TextFile;
 import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.error.ErrorTranslator;
-import io.quorlite.node.internal.support.error.ExitCode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -29,7 +29,7 @@ final class SecretText {
                 return Files.readString(file, StandardCharsets.ISO_8859_1);
             }
         } catch (IOException e) {
-            throw new AgentException(ExitCode.USAGE, "cannot read " + file + ": " + ErrorTranslator.describe(e));
+            throw new AgentException(ErrorKind.USAGE, "cannot read " + file + ": " + ErrorTranslator.describe(e));
         }
     }
 }

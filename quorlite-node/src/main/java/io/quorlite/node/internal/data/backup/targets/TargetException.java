@@ -1,7 +1,7 @@
 package io.quorlite.node.internal.data.backup.targets;
 
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,14 +13,14 @@ import java.nio.file.Path;
 public sealed class TargetException extends IOException permits ArchivedObjectException {
     private static final long serialVersionUID = 1;
 
-    TargetException(ExitCode exitCode, String message) {
+    TargetException(ErrorKind exitCode, String message) {
         super(message, new AgentException(exitCode, message));
     }
 
     /** Returns the error for a backup directory that is missing or is no directory. */
     public static TargetException noDirectory(Path directory) {
         return new TargetException(
-                ExitCode.USAGE,
+                ErrorKind.USAGE,
                 Files.exists(directory)
                         ? directory + " is not a directory"
                         : "the backup directory " + directory + " does not exist; mount or create it");
@@ -28,7 +28,7 @@ public sealed class TargetException extends IOException permits ArchivedObjectEx
 
     static TargetException tooManyObjects(String location) {
         return new TargetException(
-                ExitCode.USAGE,
+                ErrorKind.USAGE,
                 location + " has more than " + BackupTarget.LISTED_MAX
                         + " objects; use a location of its own for backups");
     }

@@ -1,6 +1,6 @@
 package io.quorlite.node.internal.data.backup.targets;
 
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -14,7 +14,7 @@ import java.util.List;
 record TargetWithoutSdk(String url) implements BackupTarget {
     private TargetException missing() {
         return new TargetException(
-                ExitCode.USAGE,
+                ErrorKind.USAGE,
                 "backups in " + url
                         + " need the AWS SDK; add software.amazon.awssdk:s3, sts and apache5-client to the application");
     }

@@ -1,7 +1,7 @@
 package io.quorlite.node.internal.data.backup.targets;
 
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -69,9 +69,9 @@ final class WebIdentity implements AwsCredentialsProvider, SdkAutoCloseable {
         } catch (RuntimeException e) {
             String code = S3Errors.code(e); // the server's message may quote the token
             throw code.matches("\\w{1,64}")
-                    ? new AgentException(ExitCode.TOKEN, exchange + " (" + code + "); check the role's trust policy")
+                    ? new AgentException(ErrorKind.TOKEN, exchange + " (" + code + "); check the role's trust policy")
                     : new AgentException(
-                            ExitCode.UNREACHABLE, exchange + "; check AWS_ENDPOINT_URL_STS, the CA and the network");
+                            ErrorKind.UNREACHABLE, exchange + "; check AWS_ENDPOINT_URL_STS, the CA and the network");
         }
     }
 

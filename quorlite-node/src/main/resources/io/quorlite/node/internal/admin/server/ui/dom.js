@@ -36,25 +36,26 @@ document.addEventListener("selectionchange", () => [...postponed].forEach(([part
 
 // ---- suggested commands
 
-/** Matches a quotation, which is not advice, or a command up to the punctuation that ends it. */
-const COMMAND = /(?<!\w)(['"]).*?\1(?!\w)|(\[on [^\]]+\] )?(?<![\w/.=-])node-agent ([a-z](?:'[^']*'|.)*?)(?=[.,;](?:\s|$)|$)/g;
+const quoted = word => /^[\p{L}\p{N}._/:@%+,=~[\]-]+$/u.test(word) ? word : "'" + word.replaceAll("'", "'\\''") + "'";
+const directoryOption = directory => directory ? ` --data-dir ${quoted(directory)}` : "";
+const hostMark = host => host ? `[on ${host}] ` : "";
+const words = step => " " + step.command + (step.arguments ? " " + step.arguments : "") + directoryOption(step.dataDirectory);
 
-const quoted = word => /^[\w./:@%+,=-]+$/.test(word) ? word : "'" + word.replaceAll("'", "'\\''") + "'";
+/** Returns a step as the text of a message shows it. */
+const shown = step => hostMark(step.host) + "node-agent" + words(step);
 
 /**
- * Splits a message into text and commands. The browser may run on any host, so a command for the reporting node gets
- * that node's name and data directory.
+ * Splits a message into text and the commands of its steps. The browser may run on any host, so a command for the
+ * reporting node gets that node's name and data directory.
  */
-export function withCommands(message, { node, dataDirectory }) {
-  const parts = [];
-  let end = 0;
-  for (const found of message.matchAll(COMMAND)) {
-    const [all, quote, host, words] = found;
-    if (quote) continue;
-    const local = dataDirectory && !host && !/^help\b|--data-dir |--endpoint /.test(words);
-    parts.push(message.slice(end, found.index) + (local ? `[on ${node}] ` : host || ""),
-      element("code", "", "node-agent " + (local ? `--data-dir ${quoted(dataDirectory)} ` : "") + words));
-    end = found.index + all.length;
-  }
-  return [...parts, message.slice(end)].filter(Boolean);
+export function withCommands(message, steps, reporter) {
+  const [step, ...rest] = [...steps ?? []].sort((a, b) => shown(b).length - shown(a).length);
+  if (!step) return message ? [message] : [];
+  const local = reporter.dataDirectory && !step.host && !step.dataDirectory && step.command !== "help";
+  const command = () => [
+    hostMark(local ? reporter.node : step.host),
+    element("code", "", "node-agent" + (local ? directoryOption(reporter.dataDirectory) : "") + words(step))];
+  return message.split(shown(step))
+    .flatMap((text, index) => [...index ? command() : [], ...withCommands(text, rest, reporter)])
+    .filter(Boolean);
 }

@@ -72,19 +72,19 @@ function say(text, className, mark) {
   document.title = (mark ? `${mark} ${text} · ` : "") + "Quorlite " + at("cluster").textContent;
 }
 
-function message(name, className, text) {
+function message(name, className, text, steps) {
   const made = element(name, className);
-  made.append(...withCommands(text, seen));
+  made.append(...withCommands(text, steps, seen));
   return made;
 }
 
-function advise(text, className) {
+function advise(text, className, steps) {
   at("advice").hidden = !text;
   at("advice").className = className;
-  show(at("advice"), text ? withCommands(text[0].toUpperCase() + text.slice(1), seen) : []);
+  show(at("advice"), text ? withCommands(text[0].toUpperCase() + text.slice(1), steps, seen) : []);
 }
 
-function member(one, mixed) {
+function member(one, mixed, steps) {
   const item = element("li", one.state);
   const colour = { healthy: "good", down: "bad" }[one.state] || "fair";
   const head = element("div", "head");
@@ -103,7 +103,7 @@ function member(one, mixed) {
     ["Version", one.version || "unknown", mixed ? "fair" : ""],
   ]);
   item.append(head, facts);
-  if (one.state !== "healthy") item.append(message("p", "message", one.message));
+  if (one.state !== "healthy") item.append(message("p", "message", one.message, steps));
   return item;
 }
 
@@ -158,13 +158,13 @@ function showVerdict(status) {
   else if (status.warnings.some(warning => BACKUP_WARNING.test(warning.code))) say("Backups at risk", "bad", "⚠");
   else if (status.warnings.length) say("Healthy, with " + plural(status.warnings.length, "warning"), "fair");
   else say("Healthy", "good");
-  advise(status.degraded, stopped ? "bad" : "fair");
+  advise(status.degraded, stopped ? "bad" : "fair", status.steps);
 }
 
 function showStatus(status) {
   const id = status.clusterId;
   show(at("cluster"), [id.slice(0, 4) + "-" + id.slice(4, 8)]);
-  show(at("warnings"), status.warnings.map(warning => message("li", "", warning.text)));
+  show(at("warnings"), status.warnings.map(warning => message("li", "", warning.text, warning.steps)));
   pairs(at("facts"), [
     ["Fault tolerance", plural(status.faultTolerance, "node"), status.ha ? "" : "fair", "of " + status.members.length],
     ["Revision", count(status.revision)],
@@ -172,7 +172,7 @@ function showStatus(status) {
   ]);
   pairs(at("backups"), [...continuousBackup(status.continuousBackup), scheduledBackups(status.backup), ...manualBackup(status.backup?.manual)]);
   const mixed = new Set(status.members.map(one => one.version).filter(Boolean)).size > 1;
-  show(at("members"), status.members.map(one => member(one, mixed)));
+  show(at("members"), status.members.map(one => member(one, mixed, status.steps)));
   showDatabases(status.databases || [], status.sqlRoom);
 }
 

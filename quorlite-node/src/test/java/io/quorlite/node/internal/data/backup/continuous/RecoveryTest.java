@@ -16,7 +16,7 @@ import io.quorlite.internal.support.FileTrees;
 import io.quorlite.node.internal.data.backup.format.Envelope;
 import io.quorlite.node.internal.data.backup.targets.BackupTarget;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
 import java.io.ByteArrayOutputStream;
@@ -177,7 +177,7 @@ class RecoveryTest {
                 RecoveryPoint.LATEST, RecoveryPoint.atTime(times.get(3) + 1_000), RecoveryPoint.atRevision(5))) {
             AgentException failure = failureAt(point);
             assertThat(failure).hasMessageEndingWith("The last good point is revision 4 at 2027-01-05 14:03:00 UTC.");
-            assertThat(failure.exitCode()).isEqualTo(ExitCode.CORRUPTION);
+            assertThat(failure.kind()).isEqualTo(ErrorKind.CORRUPTION);
         }
         assertThat(uploads.restore(RecoveryPoint.atTime(times.get(3)))).isEqualTo(data.get(3));
         uploads.pastMismatch = true;
@@ -248,7 +248,7 @@ class RecoveryTest {
                 .hasMessageStartingWith(problem)
                 .hasMessageEndingWith("The last point that can be reached is revision 2 at 2027-01-05 14:01:00 UTC.");
         assertThat(failure.hint()).isEqualTo("To restore that point, use --to-time \"2027-01-05 14:01:00 UTC\".");
-        assertThat(failure.exitCode()).isEqualTo(ExitCode.CORRUPTION);
+        assertThat(failure.kind()).isEqualTo(ErrorKind.CORRUPTION);
     }
 
     @Test

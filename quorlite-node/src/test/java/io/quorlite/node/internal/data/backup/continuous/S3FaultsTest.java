@@ -13,7 +13,7 @@ import io.quorlite.node.internal.data.backup.targets.BackupTarget;
 import io.quorlite.node.internal.data.backup.targets.FaultyS3Server;
 import io.quorlite.node.internal.data.backup.targets.FaultyS3Server.Fault;
 import io.quorlite.node.internal.support.error.AgentException;
-import io.quorlite.node.internal.support.error.ExitCode;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
 import java.io.IOException;
@@ -165,7 +165,7 @@ class S3FaultsTest {
     private void assertNames(String key, BackupTarget target, RecoveryPoint point) {
         AgentException failure = catchThrowableOfType(AgentException.class, () -> restore(target, point));
         assertThat(failure.text()).contains("s3://bucket/" + key, "RestoreObject");
-        assertThat(failure.exitCode()).isEqualTo(ExitCode.CONFLICT);
+        assertThat(failure.kind()).isEqualTo(ErrorKind.CONFLICT);
     }
 
     @Test

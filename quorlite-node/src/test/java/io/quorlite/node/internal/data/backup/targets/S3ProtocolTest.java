@@ -8,14 +8,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.sun.net.httpserver.HttpHandler;
-import io.quorlite.jdbc.session.internal.Pem;
+import io.quorlite.common.internal.Pem;
 import io.quorlite.node.internal.cluster.pki.Credentials;
 import io.quorlite.node.internal.cluster.pki.SelfSignedCertificate;
 import io.quorlite.node.internal.data.backup.targets.ScriptedServer.Received;
 import io.quorlite.node.internal.host.config.Configuration;
 import io.quorlite.node.internal.host.config.SettingKey;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.error.ErrorTranslator;
-import io.quorlite.node.internal.support.error.ExitCode;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.Hunt;
 import io.quorlite.testing.s3.FaultyRelay;
@@ -372,7 +372,7 @@ class S3ProtocolTest {
         "400, InvalidRegion, USAGE, --s3-region",
         "500, InternalError, UNREACHABLE, health"
     })
-    void explainsErrorsWithoutTheSecretsThatTheyRepeat(int status, String code, ExitCode exitCode, String hint) {
+    void explainsErrorsWithoutTheSecretsThatTheyRepeat(int status, String code, ErrorKind exitCode, String hint) {
         variables.put("AWS_SESSION_TOKEN", "session-token");
         HttpHandler error =
                 error(status, code, "FROMVARIABLE " + SECRET + " session-token", "x-amz-bucket-region", "eu-north-1");
@@ -380,7 +380,7 @@ class S3ProtocolTest {
 
         Throwable failure = failureOfList();
 
-        assertThat(ErrorTranslator.exitCode(failure)).isEqualTo(exitCode);
+        assertThat(ErrorTranslator.kind(failure)).isEqualTo(exitCode);
         StringWriter stack = new StringWriter();
         failure.printStackTrace(new PrintWriter(stack));
         assertThat(stack.toString()).contains(code, hint).doesNotContain("FROMVARIABLE", SECRET, "session-token");
@@ -436,7 +436,7 @@ class S3ProtocolTest {
         Throwable failure = failureOfList();
 
         assertThat(failure).hasMessageContaining("there are no S3 credentials");
-        assertThat(ErrorTranslator.exitCode(failure)).isEqualTo(ExitCode.TOKEN);
+        assertThat(ErrorTranslator.kind(failure)).isEqualTo(ErrorKind.TOKEN);
         assertThat(server.received()).isEmpty();
     }
 
@@ -480,7 +480,7 @@ class S3ProtocolTest {
             assertThat(authorization()).contains("FROMVARIABLE/");
 
             config.put(SettingKey.BACKUP_S3_ENDPOINT, "https://localhost:" + tls.port());
-            assertThat(ErrorTranslator.exitCode(failureOfList())).isEqualTo(ExitCode.IDENTITY);
+            assertThat(ErrorTranslator.kind(failureOfList())).isEqualTo(ErrorKind.IDENTITY);
 
             config.put(
                     SettingKey.BACKUP_S3_CA_FILE,

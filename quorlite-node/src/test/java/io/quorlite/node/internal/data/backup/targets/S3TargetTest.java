@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.node.internal.data.backup.targets.BackupTarget.StoredObject;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.error.ErrorTranslator;
-import io.quorlite.node.internal.support.error.ExitCode;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.Polling;
 import io.quorlite.testing.RealTime;
@@ -87,10 +87,10 @@ class S3TargetTest extends TargetContract {
         }
     }
 
-    private static void assertFails(ThrowingCallable call, ExitCode exitCode, String text) {
+    private static void assertFails(ThrowingCallable call, ErrorKind exitCode, String text) {
         Throwable failure = catchThrowable(call);
         assertThat(failure).isInstanceOf(TargetException.class).hasMessageContaining(text);
-        assertThat(ErrorTranslator.exitCode(failure)).as(failure.getMessage()).isEqualTo(exitCode);
+        assertThat(ErrorTranslator.kind(failure)).as(failure.getMessage()).isEqualTo(exitCode);
     }
 
     @Test
@@ -127,7 +127,7 @@ class S3TargetTest extends TargetContract {
                 direct.put("big", file(random(PART - 1)));
                 relay.disconnect();
                 relay.set(Mode.UP);
-                assertFails(in::readAllBytes, ExitCode.OVERTAKEN, "the object was replaced");
+                assertFails(in::readAllBytes, ErrorKind.OVERTAKEN, "the object was replaced");
             }
         }
     }
@@ -147,7 +147,7 @@ class S3TargetTest extends TargetContract {
         try (BackupTarget target = open()) {
             relay.set(Mode.DOWN);
             assertFails(
-                    () -> target.list(""), ExitCode.UNREACHABLE, "cannot list " + location + ": the request to http");
+                    () -> target.list(""), ErrorKind.UNREACHABLE, "cannot list " + location + ": the request to http");
             assertThat(relay.connections()).isEqualTo(LIMITS.attempts());
 
             relay.set(Mode.UP);
@@ -162,9 +162,9 @@ class S3TargetTest extends TargetContract {
                 BackupTarget target = open(location, IMPATIENT)) {
             patient.put("a", file(random(1 << 20)));
             relay.after(100_000, () -> relay.set(Mode.HANGING));
-            assertFails(() -> read(target, "a"), ExitCode.TIMEOUT, "did not respond");
-            assertFails(() -> target.list(""), ExitCode.TIMEOUT, "did not respond");
-            assertFails(() -> target.put("b", big), ExitCode.TIMEOUT, "did not respond");
+            assertFails(() -> read(target, "a"), ErrorKind.TIMEOUT, "did not respond");
+            assertFails(() -> target.list(""), ErrorKind.TIMEOUT, "did not respond");
+            assertFails(() -> target.put("b", big), ErrorKind.TIMEOUT, "did not respond");
         }
     }
 
@@ -255,7 +255,7 @@ class S3TargetTest extends TargetContract {
     void aFullServerStoresNothing() throws IOException {
         try (BackupTarget target =
                 open("s3://" + S3Server.FULL_BUCKET, new S3Limits(LIMITS.stall(), 1, LIMITS.backoff(), PART, 2))) {
-            assertFails(() -> target.put("a", file(random(100_000))), ExitCode.UNREACHABLE, "free space");
+            assertFails(() -> target.put("a", file(random(100_000))), ErrorKind.UNREACHABLE, "free space");
             assertThat(target.list("")).extracting(StoredObject::name).isEmpty();
         }
     }
@@ -263,8 +263,8 @@ class S3TargetTest extends TargetContract {
     @Test
     void aMissingBucketIsAnErrorAndNotAMissingObject() {
         try (BackupTarget target = open("s3://missing/prefix", LIMITS)) {
-            assertFails(() -> target.list(""), ExitCode.USAGE, "NoSuchBucket");
-            assertFails(() -> target.open("a"), ExitCode.USAGE, "create the bucket");
+            assertFails(() -> target.list(""), ErrorKind.USAGE, "NoSuchBucket");
+            assertFails(() -> target.open("a"), ErrorKind.USAGE, "create the bucket");
         }
     }
 
@@ -273,7 +273,7 @@ class S3TargetTest extends TargetContract {
         try (BackupTarget target = BackupTargets.open(location, settings(relay.endpoint(), "wrong-secret"))) {
             assertFails(
                     () -> target.putIfAbsent("a", random(1)),
-                    ExitCode.TOKEN,
+                    ErrorKind.TOKEN,
                     "check the access key and the secret key");
             assertThatThrownBy(() -> target.list("")).message().doesNotContain("wrong-secret", S3Server.ACCESS_KEY);
         }

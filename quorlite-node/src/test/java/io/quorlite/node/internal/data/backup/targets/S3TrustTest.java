@@ -2,7 +2,7 @@ package io.quorlite.node.internal.data.backup.targets;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorlite.jdbc.session.internal.Pem;
+import io.quorlite.common.internal.Pem;
 import io.quorlite.node.internal.cluster.pki.TestPki;
 import io.quorlite.testing.JdkSensitive;
 import java.io.IOException;
