@@ -387,6 +387,29 @@
         </plugins>
       </build>
     </profile>
+    <!-- Adds the module descriptor to a finished jar, so that the build and the tests use the class path. ModulePathTest checks the descriptors. -->
+    <profile>
+      <id>module-descriptor</id>
+      <activation><file><exists>src/main/module/module-info.java</exists></file></activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.moditect</groupId><artifactId>moditect-maven-plugin</artifactId><version>1.3.0.Final</version>
+            <executions>
+              <execution>
+                <id>module-descriptor</id><phase>package</phase><goals><goal>add-module-info</goal></goals>
+                <configuration>
+                  <overwriteExistingFiles>true</overwriteExistingFiles>
+                  <failOnWarning>false</failOnWarning>
+                  <jvmVersion>base</jvmVersion>
+                  <module><moduleInfoFile>${project.basedir}/src/main/module/module-info.java</moduleInfoFile></module>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- Modules that only test. They need the other modules' test jars, which -Dnode.only omits. -->
     <profile>
       <id>tests</id>

@@ -1,5 +1,4 @@
-/** An application that requires one of Quorlite's modules, and reads the others and gRPC implicitly. */
+/** An application that embeds a store and serves it. It reads the store, JDBC and gRPC through that module. */
 module example {
-    requires io.quorlite.datastore;
-    requires java.sql;
+    requires io.quorlite.etcd;
 }

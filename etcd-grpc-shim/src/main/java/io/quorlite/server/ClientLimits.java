@@ -26,6 +26,11 @@ public record ClientLimits(int connectionsMax, int streamsMax, long answerBytesM
      */
     static final int STORE_DESCRIPTORS = 150;
 
+    /** The file descriptors that are left for the event loops of JDBC connections, once other clients have enough. */
+    private static final int LOOP_DESCRIPTORS = 512;
+
+    private static final int CONNECTIONS_BEFORE_LOOPS = 4_096;
+
     /** The lowest connection limit, so that a process with almost no file descriptors is still reachable. */
     static final int CONNECTIONS_MIN = 16;
 
@@ -63,6 +68,7 @@ public record ClientLimits(int connectionsMax, int streamsMax, long answerBytesM
      */
     static ClientLimits of(long heapBytes, long directBytes, Descriptors descriptors) {
         long forClients = descriptors.max() - descriptors.open() - STORE_DESCRIPTORS;
+        forClients -= Math.min(LOOP_DESCRIPTORS, Math.max(0, forClients - CONNECTIONS_BEFORE_LOOPS));
         long connections = Math.min(forClients, heapBytes / 4 / CONNECTION_BYTES);
         long streams = heapBytes / 8 / STREAM_BYTES;
         return new ClientLimits(

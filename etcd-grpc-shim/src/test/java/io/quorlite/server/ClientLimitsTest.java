@@ -2,6 +2,7 @@ package io.quorlite.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorlite.server.internal.loop.DedicatedLoops;
 import io.quorlite.server.internal.metrics.Descriptors;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,5 +45,12 @@ class ClientLimitsTest {
         Assumptions.assumeTrue(Files.exists(Path.of("/proc/self/limits")), "needs Linux");
         Descriptors now = Descriptors.ofThisProcess();
         assertThat(now.open()).isPositive().isLessThan(now.max());
+    }
+
+    @Test
+    void largeHeapLeavesDescriptorsForDedicatedLoops() {
+        Descriptors descriptors = new Descriptors(20_000, 100);
+        int connections = ClientLimits.of(8 * GIB, 8 * GIB, descriptors).connectionsMax();
+        assertThat(DedicatedLoops.limit(descriptors, connections)).isEqualTo(128);
     }
 }

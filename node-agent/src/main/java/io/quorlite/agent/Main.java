@@ -1,7 +1,6 @@
 package io.quorlite.agent;
 
 import io.quorlite.agent.cli.CommandLines;
-import io.quorlite.agent.cli.RunLineParser;
 import io.quorlite.agent.etcd.EtcdCommand;
 import io.quorlite.internal.support.LogQueue;
 import java.util.List;
@@ -10,17 +9,14 @@ import java.util.List;
 public final class Main {
     private Main() {}
 
-    /**
-     * Runs the command that {@code arguments} name and exits with its
-     * {@link io.quorlite.node.internal.support.error.ErrorKind}.
-     */
+    /** Runs the command that {@code arguments} name and exits with its {@link io.quorlite.agent.node.ExitCode}. */
     public static void main(String[] arguments) {
         if (arguments.length > 0 && arguments[0].equals("etcd")) {
             List<String> flags = List.of(arguments).subList(1, arguments.length);
             EtcdCommand.nameProcess();
             exit(EtcdCommand.execute(flags, System.getenv(), System.out, System.err));
         }
-        exit(RunLineParser.execute(System.getenv(), arguments).orElseGet(() -> CommandLines.execute(arguments)));
+        exit(CommandLines.execute(arguments));
     }
 
     private static void exit(int code) {

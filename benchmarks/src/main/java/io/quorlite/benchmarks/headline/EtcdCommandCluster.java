@@ -199,7 +199,7 @@ final class EtcdCommandCluster implements TlsCluster {
     }
 
     @Override
-    public void close() {
+    public void close() throws IOException {
         killAll();
         for (TcpProxy proxy : proxies) {
             proxy.close();

@@ -104,15 +104,6 @@ public final class ServerGroup implements AutoCloseable {
         return usage().stream().mapToLong(ServerUsage::residentBytes).sum();
     }
 
-    /** Returns the sum of the members' peak resident memory since their start or the last {@link #resetPeak}. */
-    public long peakBytes() {
-        return usage().stream().mapToLong(ServerUsage::peakBytes).sum();
-    }
-
-    public void resetPeak() {
-        usage().forEach(ServerUsage::resetPeak);
-    }
-
     public void killAll() {
         members.forEach(ServerProcess::kill);
         members.clear();

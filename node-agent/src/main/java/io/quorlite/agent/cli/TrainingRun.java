@@ -2,7 +2,6 @@ package io.quorlite.agent.cli;
 
 import io.quorlite.agent.cli.common.Colours;
 import io.quorlite.agent.cli.common.StatusTable;
-import io.quorlite.agent.cli.lifecycle.NodeRun;
 import io.quorlite.agent.etcd.EtcdCommand;
 import io.quorlite.agent.node.BackgroundProcess;
 import io.quorlite.agent.node.ExitCode;
@@ -178,21 +177,9 @@ final class TrainingRun {
         return node;
     }
 
-    /**
-     * Runs a node on the calling thread. Like a real {@code node-agent run}, it uses {@link RunLineParser} instead of
-     * picocli.
-     */
+    /** Runs a node on the calling thread. */
     private void run(Host host) {
-        NodeRun commandLine = RunLineParser.read(Map.of(), host.commandLine("run"));
-        if (commandLine == null) {
-            throw new IllegalStateException("RunLineParser cannot parse the command line of the warm-up node");
-        }
-        try {
-            commandLine.execute(new PrintWriter(Writer.nullWriter()), null);
-        } catch (Exception e) {
-            err.println(e);
-            err.flush();
-        }
+        execute(new PrintWriter(Writer.nullWriter()), err, host.commandLine("run"));
     }
 
     private static void awaitPort(Thread node, int port) throws InterruptedException {

@@ -2,6 +2,7 @@ package io.quorlite.remote.internal;
 
 import io.quorlite.jdbc.session.Condition;
 import io.quorlite.jdbc.session.SessionException;
+import io.quorlite.remote.internal.wire.FrameConnection;
 import io.quorlite.remote.internal.wire.GrpcStatus;
 import java.io.IOException;
 import javax.net.ssl.SSLException;
@@ -28,11 +29,19 @@ final class ConnectErrors {
         return new SessionException(Condition.UNREACHABLE, address + ": " + text + hint);
     }
 
-    /** Converts the loss of a connection on which the server has never responded in HTTP/2. */
-    static SessionException ofUnanswered(String address, GrpcStatus status, boolean tls) {
+    /** Converts the failure of a connection on which the server has not responded as a node does. */
+    static SessionException ofForeignServer(
+            String address, FrameConnection.ForeignServerException failure, boolean tls) {
+        if (failure.speaksHttp) { // another host of the URL may be upgraded already
+            return new SessionException(
+                    Condition.UNREACHABLE,
+                    address
+                            + " does not speak this driver's protocol: it runs a release of Quorlite before 0.7, or it is etcd or an HTTP proxy. Upgrade the nodes before the driver and the CLI, and let a proxy pass TCP through");
+        }
         // With TLS 1.3, the server rejects a client certificate only after the client has completed the handshake.
         String hint = tls ? CHECK_CERTIFICATES : "; if the server uses TLS, set the options cacert, cert and key";
-        return new SessionException(Condition.UNREACHABLE, address + ": " + status.text() + hint);
+        return new SessionException(
+                Condition.UNREACHABLE, address + ": " + GrpcStatus.of(failure).text() + hint);
     }
 
     /** Converts the status with which a server rejected a session's stream. */

@@ -1,6 +1,7 @@
 package io.quorlite.remote.internal;
 
-import io.quorlite.remote.internal.wire.GrpcConnection;
+import io.quorlite.jdbc.session.internal.Frames;
+import io.quorlite.remote.internal.wire.FrameConnection;
 import io.quorlite.remote.internal.wire.GrpcStatus;
 import io.quorlite.remote.internal.wire.ResponseListener;
 import java.io.ByteArrayOutputStream;
@@ -36,9 +37,9 @@ record Login(String name, String password) {
     record Outcome(GrpcStatus status, String token) {}
 
     /** Calls {@code Authenticate}, and waits for the outcome. */
-    Outcome call(GrpcConnection connection, long timeoutNanos) throws InterruptedException, TimeoutException {
+    Outcome call(FrameConnection connection, long timeoutNanos) throws InterruptedException, TimeoutException {
         CompletableFuture<Outcome> outcome = new CompletableFuture<>();
-        connection.start("etcdserverpb.Auth/Authenticate", Map.of(), new ResponseListener() {
+        connection.start(Frames.LOGIN, Map.of(), new ResponseListener() {
             private byte[] response = {};
 
             @Override
@@ -51,10 +52,7 @@ record Login(String name, String password) {
                 outcome.complete(status.code() == GrpcStatus.Code.OK ? decode(response) : new Outcome(status, ""));
             }
         });
-        byte[] request = encode();
-        ByteBuffer message = ByteBuffer.allocate(GrpcConnection.PREFIX_BYTES + request.length);
-        connection.send(
-                GrpcConnection.putPrefix(message, request.length).put(request).flip());
+        connection.send(Frames.frame(Frames.MESSAGE, encode()));
         connection.halfClose();
         connection.await(outcome, timeoutNanos);
         return outcome.join();

@@ -7,7 +7,7 @@ import io.quorlite.jdbc.session.SessionException;
 import io.quorlite.jdbc.session.internal.CreatingSource;
 import io.quorlite.jdbc.session.internal.DatabaseUrl;
 import io.quorlite.jdbc.session.internal.remote.RemoteSession;
-import io.quorlite.remote.internal.wire.GrpcConnection;
+import io.quorlite.remote.internal.wire.FrameConnection;
 import io.quorlite.remote.internal.wire.GrpcStatus;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
@@ -51,7 +51,7 @@ public final class RemoteDatabase implements CreatingSource {
 
     /** Opens a connection to one member. */
     private interface Connector {
-        GrpcConnection open(int timeoutMillis) throws IOException, InterruptedException;
+        FrameConnection open(int timeoutMillis) throws IOException, InterruptedException;
     }
 
     private final String url;
@@ -86,7 +86,7 @@ public final class RemoteDatabase implements CreatingSource {
             options.requireSafe(address);
             members.add(new Member(
                     address.toString(),
-                    millis -> GrpcConnection.open(address.host(), address.port(), options.tls(), millis)));
+                    millis -> FrameConnection.open(address.host(), address.port(), options.tls(), millis)));
         }
         return new RemoteDatabase(url, database, members, options);
     }
@@ -104,7 +104,7 @@ public final class RemoteDatabase implements CreatingSource {
         return new RemoteDatabase(
                 "jdbc:quorlite://localhost/" + database,
                 database,
-                List.of(new Member(address, millis -> GrpcConnection.open(socket, millis))),
+                List.of(new Member(address, millis -> FrameConnection.open(socket, millis))),
                 options);
     }
 
@@ -145,7 +145,7 @@ public final class RemoteDatabase implements CreatingSource {
         for (int i = 0; i < order.size(); i++) {
             Member member = order.get(i);
             try {
-                GrpcSqlTransport stream = connect(member, options.connectMillis());
+                NetworkTransport stream = connect(member, options.connectMillis());
                 if (search && stream.isFollower()) {
                     search = false;
                     Session onLeader = openOnLeader(create, order.subList(i + 1, order.size()));
@@ -179,7 +179,7 @@ public final class RemoteDatabase implements CreatingSource {
                 return null;
             }
             try {
-                GrpcSqlTransport stream = connect(member, options.connectMillis() / SEARCH_TIMEOUT_DIVISOR);
+                NetworkTransport stream = connect(member, options.connectMillis() / SEARCH_TIMEOUT_DIVISOR);
                 if (stream.isLeader()) {
                     return open(member, stream, create);
                 }
@@ -196,22 +196,27 @@ public final class RemoteDatabase implements CreatingSource {
      *
      * @param timeoutMillis the timeout of each of these three steps
      */
-    private GrpcSqlTransport connect(Member member, int timeoutMillis) throws SessionException {
-        GrpcConnection connection = null;
+    private NetworkTransport connect(Member member, int timeoutMillis) throws SessionException {
+        FrameConnection connection = null;
         boolean begun = false;
         try {
             connection = member.connector().open(timeoutMillis);
-            GrpcSqlTransport transport = begin(member, connection, TimeUnit.MILLISECONDS.toNanos(timeoutMillis));
+            NetworkTransport transport = begin(member, connection, TimeUnit.MILLISECONDS.toNanos(timeoutMillis));
             begun = true;
             return transport;
         } catch (SocketTimeoutException | TimeoutException e) {
+            if (Thread.currentThread().isInterrupted()) {
+                throw interrupted(member);
+            }
             throw new SessionException(
                     Condition.UNREACHABLE, member.address() + ": no response within " + timeoutMillis / 1_000 + " s");
+        } catch (FrameConnection.ForeignServerException e) {
+            throw ConnectErrors.ofForeignServer(member.address(), e, options.tls() != null);
         } catch (IOException e) {
             throw ConnectErrors.of(member.address(), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new SessionException(Condition.CANCELLED, "interrupted while connecting to " + member.address());
+            throw interrupted(member);
         } finally {
             if (!begun && connection != null) {
                 connection.close();
@@ -219,36 +224,31 @@ public final class RemoteDatabase implements CreatingSource {
         }
     }
 
-    private GrpcSqlTransport begin(Member member, GrpcConnection connection, long timeoutNanos)
+    private static SessionException interrupted(Member member) {
+        return new SessionException(Condition.CANCELLED, "interrupted while connecting to " + member.address());
+    }
+
+    private NetworkTransport begin(Member member, FrameConnection connection, long timeoutNanos)
             throws SessionException, InterruptedException, TimeoutException {
         Map<String, String> headers = new HashMap<>(Map.of(HAS_LEADER, "true"));
         String user = options.user();
         if (user != null) {
             Login.Outcome login = new Login(user, options.password()).call(connection, timeoutNanos);
-            requireEstablished(member, connection, login.status());
             switch (login.status().code()) {
                 case OK -> headers.put(TOKEN, login.token());
                 case FAILED_PRECONDITION -> {} // authentication is disabled
                 default -> throw ConnectErrors.ofLogin(member.address(), user, login.status());
             }
         }
-        GrpcSqlTransport transport = new GrpcSqlTransport(member.address(), connection);
+        NetworkTransport transport = new NetworkTransport(member.address(), connection);
         GrpcStatus status = transport.begin(headers, timeoutNanos);
-        requireEstablished(member, connection, status);
         if (status.code() != GrpcStatus.Code.OK) {
             throw ConnectErrors.of(member.address(), status);
         }
         return transport;
     }
 
-    private void requireEstablished(Member member, GrpcConnection connection, GrpcStatus status)
-            throws SessionException {
-        if (!connection.isEstablished()) {
-            throw ConnectErrors.ofUnanswered(member.address(), status, options.tls() != null);
-        }
-    }
-
-    private Session open(Member member, GrpcSqlTransport transport, boolean create) throws SessionException {
+    private Session open(Member member, NetworkTransport transport, boolean create) throws SessionException {
         RemoteSession session = new RemoteSession(transport, database, create);
         boolean opened = false;
         try {

@@ -237,7 +237,7 @@ public final class GrpcServer {
         }
         HttpPaths paths =
                 listener.servesOnlyProbes() ? http.probes().appending("/metrics", config.hostMetrics()) : http.probes();
-        return http(paths, new HttpMethods(List.of(), List.of()));
+        return http(paths, new HttpMethods(List.of(), services));
     }
 
     private Server server(ClientListener listener, AcceptLimit accepted) {

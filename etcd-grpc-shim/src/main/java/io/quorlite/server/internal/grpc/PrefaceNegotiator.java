@@ -21,7 +21,7 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.grpc.netty.shaded.io.netty.util.AsciiString;
 import io.grpc.netty.shaded.io.netty.util.ReferenceCountUtil;
-import io.quorlite.jdbc.session.internal.SessionStream;
+import io.quorlite.jdbc.session.internal.Frames;
 import io.quorlite.server.internal.access.CallerRole;
 import io.quorlite.server.internal.flow.ArrivingRequests;
 import io.quorlite.server.internal.flow.CallOrigin;
@@ -44,17 +44,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Serves gRPC and HTTP/1.1 on one port, as etcd does. A connection that starts with the HTTP/2 preface goes to gRPC,
  * which shares it with an {@link Http2Router}, and any other to the HTTP/1.1 handlers. It acts as gRPC's protocol
- * negotiator, and its handler removes itself once the protocol is known. A connection of the JDBC driver first moves to
- * a dedicated event loop. Thread-safe.
+ * negotiator, and its handler removes itself once the protocol is known. A connection that starts with the JDBC
+ * driver's preface moves to a dedicated event loop, and carries {@link Frames}. Thread-safe.
  */
 final class PrefaceNegotiator implements InternalProtocolNegotiator.ProtocolNegotiator {
     private static final byte[] PREFACE = "PRI * HTTP/2.0".getBytes(StandardCharsets.US_ASCII);
     private static final byte TLS_HANDSHAKE_RECORD = 0x16;
 
-    /**
-     * The offset of a client's first HTTP/2 setting, after the complete preface and the header of the settings frame.
-     */
-    private static final int FIRST_SETTING_AT = 24 + 9;
+    private static final byte[] FRAMES = Frames.PREFACE.getBytes(StandardCharsets.US_ASCII);
 
     private final InternalProtocolNegotiator.ProtocolNegotiator grpc = InternalProtocolNegotiators.serverPlaintext();
     private final HttpServerContext http;
@@ -154,13 +151,20 @@ final class PrefaceNegotiator implements InternalProtocolNegotiator.ProtocolNego
             if (moving) {
                 return;
             }
-            int seen = Math.min(first.readableBytes(), PREFACE.length);
-            if (!beginsAsPreface(seen)) {
+            if (beginsAs(FRAMES)) {
+                if (first.readableBytes() >= FRAMES.length) {
+                    first.skipBytes(FRAMES.length);
+                    moving = true;
+                    Runnable serve = () -> handOver(ctx, Protocol.GRPC, http::addFramesAfter);
+                    if (listener.protocols().contains(Protocol.GRPC)) {
+                        dedicated.adopt(ctx.channel(), serve);
+                    } else {
+                        serve.run();
+                    }
+                }
+            } else if (!beginsAs(PREFACE)) {
                 handOver(ctx, listener.servesOnlySql() ? Protocol.SQL_WITH_TOKEN : Protocol.PROBES, this::addHttp);
-            } else if (announcesSqlSession() && listener.protocols().contains(Protocol.GRPC)) {
-                moving = true;
-                dedicated.adopt(ctx.channel(), () -> handOver(ctx, Protocol.GRPC, this::addGrpc));
-            } else if (seen == PREFACE.length) {
+            } else if (first.readableBytes() >= PREFACE.length) {
                 handOver(ctx, Protocol.GRPC, this::addGrpc);
             }
         }
@@ -175,18 +179,10 @@ final class PrefaceNegotiator implements InternalProtocolNegotiator.ProtocolNego
             return bytes.isReadable() && bytes.getByte(bytes.readerIndex()) == TLS_HANDSHAKE_RECORD;
         }
 
-        /**
-         * Returns whether the client's first HTTP/2 setting marks a JDBC session. Does not wait for more bytes: the
-         * driver sends them together, and an undetected session only runs more slowly, on a shared event loop.
-         */
-        private boolean announcesSqlSession() {
-            return first.readableBytes() >= FIRST_SETTING_AT + Short.BYTES
-                    && first.getUnsignedShort(first.readerIndex() + FIRST_SETTING_AT) == SessionStream.SESSION_SETTING;
-        }
-
-        private boolean beginsAsPreface(int length) {
-            for (int i = 0; i < length; i++) {
-                if (first.getByte(first.readerIndex() + i) != PREFACE[i]) {
+        /** Returns whether the bytes so far match the start of {@code preface}. */
+        private boolean beginsAs(byte[] preface) {
+            for (int i = 0; i < Math.min(first.readableBytes(), preface.length); i++) {
+                if (first.getByte(first.readerIndex() + i) != preface[i]) {
                     return false;
                 }
             }

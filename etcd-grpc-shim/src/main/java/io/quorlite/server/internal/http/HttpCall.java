@@ -24,9 +24,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Adapts an HTTP/1.1 request or a WebSocket to a gRPC {@code ServerCall}, so that services treat it like a call over
- * HTTP/2, including flow control and cancellation. Responses are converted to the request's encoding, such as JSON. The
- * {@code ServerCall} methods may be called from any thread; all others are confined to the connection's event loop.
+ * Adapts an HTTP/1.1 request, a WebSocket or a call of the JDBC driver to a gRPC {@code ServerCall}, so that services
+ * treat it like a call over HTTP/2, including flow control and cancellation. Responses are converted to the request's
+ * encoding, such as JSON. The {@code ServerCall} methods may be called from any thread; all others are confined to the
+ * connection's event loop.
  */
 final class HttpCall extends ServerCall<InputStream, InputStream> {
     private static final Logger LOG = Loggers.getLogger(HttpCall.class);
@@ -35,7 +36,7 @@ final class HttpCall extends ServerCall<InputStream, InputStream> {
     private static final int UNSENT_BYTES_MAX = 32 << 10;
 
     private final MethodDescriptor<InputStream, InputStream> method;
-    private final HttpEncoding encoding;
+    private final ResponseEncoding encoding;
     private final CallOutput response;
     private final Channel channel;
     private final Attributes attributes;
@@ -49,7 +50,7 @@ final class HttpCall extends ServerCall<InputStream, InputStream> {
     private ServerCall.@Nullable Listener<InputStream> listener;
     private int requested;
     private int received;
-    /** Whether the client may send further requests, which only a WebSocket allows. */
+    /** Whether the client may send further requests, which HTTP/1.1 does not allow. */
     private boolean expectsRequests;
 
     private Runnable onRequestsDelivered = () -> {};
@@ -76,7 +77,7 @@ final class HttpCall extends ServerCall<InputStream, InputStream> {
      */
     HttpCall(
             MethodDescriptor<InputStream, InputStream> method,
-            HttpEncoding encoding,
+            ResponseEncoding encoding,
             List<byte[]> requests,
             CallOutput response,
             Channel channel,
@@ -124,6 +125,16 @@ final class HttpCall extends ServerCall<InputStream, InputStream> {
         deliver();
     }
 
+    /** Ends the client's side of the call, after the requests that it has sent. */
+    void endRequests() {
+        expectsRequests = false;
+        deliver();
+    }
+
+    boolean hasUndeliveredRequests() {
+        return !requests.isEmpty();
+    }
+
     private void trace(byte[] request) {
         tracer.inboundMessage(received++);
         tracer.inboundUncompressedSize(request.length);
@@ -169,12 +180,14 @@ final class HttpCall extends ServerCall<InputStream, InputStream> {
         });
     }
 
-    /**
-     * Does nothing. The HTTP headers are sent with the first response message, because the HTTP status code is unknown
-     * until then.
-     */
     @Override
-    public void sendHeaders(Metadata headers) {}
+    public void sendHeaders(Metadata headers) {
+        channel.eventLoop().execute(() -> {
+            if (!closed) {
+                response.headers(headers);
+            }
+        });
+    }
 
     @Override
     public void sendMessage(InputStream message) {
@@ -323,7 +336,7 @@ final class HttpCall extends ServerCall<InputStream, InputStream> {
 
     private void sendError(Status status) {
         HttpReply errorReply = encoding.errorReply(status);
-        if (!begun) {
+        if (!begun || response.endsWithStatus()) {
             endAfter(response.send(errorReply), status);
             return;
         }

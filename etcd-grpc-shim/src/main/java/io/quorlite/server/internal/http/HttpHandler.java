@@ -341,7 +341,7 @@ final class HttpHandler extends ChannelDuplexHandler {
         return ctx.channel() instanceof HttpStream stream ? stream.parent() : ctx.channel();
     }
 
-    private static Attributes attributes(ChannelHandlerContext ctx, ClientConnection connection) {
+    static Attributes attributes(ChannelHandlerContext ctx, ClientConnection connection) {
         Attributes.Builder attributes = Attributes.newBuilder()
                 .set(ClientConnection.KEY, connection)
                 .set(Grpc.TRANSPORT_ATTR_LOCAL_ADDR, ctx.channel().localAddress())

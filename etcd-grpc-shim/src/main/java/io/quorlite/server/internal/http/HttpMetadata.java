@@ -28,7 +28,7 @@ final class HttpMetadata {
         return metadata;
     }
 
-    private static void put(Metadata metadata, String name, String value) {
+    static void put(Metadata metadata, String name, String value) {
         try {
             if (name.endsWith(Metadata.BINARY_HEADER_SUFFIX)) {
                 metadata.put(

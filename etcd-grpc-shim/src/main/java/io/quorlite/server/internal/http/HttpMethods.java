@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * gRPC calls. Thread-safe.
  */
 public final class HttpMethods {
+    private final Map<String, ServerMethodDefinition<InputStream, InputStream>> byName = new HashMap<>();
     private final Map<String, Served> byPath = new HashMap<>();
     private final Map<String, HttpService> httpServices = new HashMap<>();
     /**
@@ -34,14 +35,13 @@ public final class HttpMethods {
      * @param services the gRPC services, with messages as encoded bytes
      */
     public HttpMethods(List<ServiceFamily> families, List<ServerServiceDefinition> services) {
-        Map<String, ServerMethodDefinition<InputStream, InputStream>> byName = new HashMap<>();
         for (ServerServiceDefinition service : services) {
             for (ServerMethodDefinition<?, ?> method : service.getMethods()) {
                 byName.put(method.getMethodDescriptor().getFullMethodName(), asEncoded(method));
             }
         }
         for (ServiceFamily family : families) {
-            family.posts().forEach((path, method) -> add(path, method, byName));
+            family.posts().forEach((path, method) -> add(path, method));
             httpServices.putAll(family.httpServices(false));
         }
     }
@@ -60,8 +60,7 @@ public final class HttpMethods {
         return httpServices.get(firstSegment(path));
     }
 
-    private void add(
-            String path, HttpPostMethod method, Map<String, ServerMethodDefinition<InputStream, InputStream>> byName) {
+    private void add(String path, HttpPostMethod method) {
         ServerMethodDefinition<InputStream, InputStream> served = byName.get(method.name());
         if (served == null) {
             throw new IllegalArgumentException(path + " calls " + method.name() + ", which is not served");
@@ -81,6 +80,11 @@ public final class HttpMethods {
     @SuppressWarnings("unchecked") // MalformedRequests makes every method use InputStream
     private static ServerMethodDefinition<InputStream, InputStream> asEncoded(ServerMethodDefinition<?, ?> method) {
         return (ServerMethodDefinition<InputStream, InputStream>) method;
+    }
+
+    /** Returns the method with this full name, even if it has no path. */
+    @Nullable ServerMethodDefinition<InputStream, InputStream> named(String name) {
+        return byName.get(name);
     }
 
     @Nullable Served find(String path) {

@@ -5,6 +5,7 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelPipeline;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.DefaultHttpHeadersFactory;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpDecoderConfig;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpServerCodec;
+import io.grpc.netty.shaded.io.netty.handler.timeout.IdleStateHandler;
 import io.quorlite.server.internal.flow.PipelineLimit;
 import io.quorlite.server.internal.flow.ResponseMemoryLimiter;
 import io.quorlite.server.internal.metrics.CallCounts;
@@ -57,6 +58,14 @@ public record HttpServerContext(
                 .addAfter(ctx.name(), null, new PipelineLimit())
                 .addAfter(ctx.name(), null, headers)
                 .addAfter(ctx.name(), null, codec(headers));
+    }
+
+    /** Adds the handlers of the JDBC driver's frames to the pipeline after {@code ctx}. */
+    public void addFramesAfter(ChannelHandlerContext ctx) {
+        ctx.pipeline()
+                .addAfter(ctx.name(), null, new FrameHandler(this, ctx.channel()))
+                .addAfter(ctx.name(), null, FrameHandler.decoder())
+                .addAfter(ctx.name(), null, new IdleStateHandler(FrameHandler.IDLE_SECONDS, 0, 0));
     }
 
     static HttpServerCodec codec(HeaderMemory memory) {

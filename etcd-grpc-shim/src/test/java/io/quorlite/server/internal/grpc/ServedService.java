@@ -3,6 +3,7 @@ package io.quorlite.server.internal.grpc;
 import io.grpc.BindableService;
 import io.grpc.Server;
 import io.grpc.ServerInterceptors;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.netty.shaded.io.netty.util.concurrent.GlobalEventExecutor;
@@ -49,12 +50,14 @@ public final class ServedService implements AutoCloseable {
             DedicatedLoops dedicated)
             throws IOException {
         gate = new LeaderGate(hasLeader);
+        ServerServiceDefinition served =
+                ServerInterceptors.intercept(MalformedRequests.wrap(service), gate.interceptor(noLeader));
         InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
         server = NettyServerBuilder.forAddress(address)
                 .protocolNegotiator(new PrefaceNegotiator(
                         new HttpServerContext(
                                 new HttpPaths(probes),
-                                new HttpMethods(List.of(), List.of()),
+                                new HttpMethods(List.of(), List.of(served)),
                                 new CorsPolicy(Set.of()),
                                 new ResponseMemoryLimiter(Long.MAX_VALUE),
                                 new CallCounts(),
@@ -65,7 +68,7 @@ public final class ServedService implements AutoCloseable {
                         new RequestPacer.Budget(),
                         RequestMemory.of(1L << 30, 1L << 30, 0, new ReachedLimits(System::nanoTime))))
                 .directExecutor()
-                .addService(ServerInterceptors.intercept(MalformedRequests.wrap(service), gate.interceptor(noLeader)))
+                .addService(served)
                 .build()
                 .start();
     }

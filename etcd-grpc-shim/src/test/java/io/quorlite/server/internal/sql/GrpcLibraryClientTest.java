@@ -24,7 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the session contract over gRPC's own client, which the drivers of releases 0.2 and 0.3 use. */
+/** Runs the session contract over gRPC, which the drivers of earlier releases use. */
 class GrpcLibraryClientTest extends SessionContract {
     @TempDir
     private Path temp;

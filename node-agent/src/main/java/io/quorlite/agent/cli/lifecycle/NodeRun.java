@@ -1,6 +1,5 @@
 package io.quorlite.agent.cli.lifecycle;
 
-import io.quorlite.agent.cli.RunLineParser;
 import io.quorlite.agent.node.ExitCode;
 import io.quorlite.agent.node.RunningNode;
 import io.quorlite.agent.node.lifecycle.StartErrors;
@@ -36,8 +35,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The parsed arguments and the implementation of the {@code run} command. Both picocli and the lightweight
- * {@link RunLineParser} create it.
+ * The parsed arguments and the implementation of the {@code run} command.
  *
  * @param dataDirectory the data directory from the command line or the environment, or null if neither sets it
  */

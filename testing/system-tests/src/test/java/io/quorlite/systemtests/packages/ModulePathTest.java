@@ -3,19 +3,28 @@ package io.quorlite.systemtests.packages;
 import static io.quorlite.testing.Repository.ROOT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.core.domain.Dependency;
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.quorlite.testing.Full;
 import io.quorlite.testing.JdkSensitive;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.api.ApiBaseline;
 import java.io.File;
 import java.io.IOException;
+import java.lang.module.Configuration;
+import java.lang.module.ModuleDescriptor;
 import java.lang.module.ModuleFinder;
 import java.lang.module.ModuleReference;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
@@ -26,26 +35,82 @@ import org.junit.jupiter.api.io.TempDir;
 class ModulePathTest {
     private static final Path SOURCES = Path.of("src/test/module-path");
 
-    /** A module descriptor in any library would break applications that read that library implicitly. */
     @Test
-    void librariesAreAutomaticModulesWithTheirReleasedNames() throws IOException {
-        List<Path> jars = new ArrayList<>();
+    void librariesKeepTheirNamesAndExportOnlyTheirApi() throws IOException {
+        List<ModuleDescriptor> modules = new ArrayList<>();
         for (String library : ApiBaseline.LIBRARIES) {
-            jars.add(jar(library));
+            modules.add(descriptor(jar(library)));
         }
-        assertThat(ModuleFinder.of(jars.toArray(Path[]::new)).findAll())
-                .map(ModuleReference::descriptor)
-                .allMatch(module -> module.isAutomatic(), "is automatic")
-                .map(module -> module.name())
+        assertThat(modules)
+                .map(module -> module.name() + (module.isAutomatic() ? " (automatic)" : ""))
                 .containsExactlyInAnyOrder(
                         "io.quorlite.datastore",
                         "io.quorlite.etcd",
-                        "io.quorlite.jdbc",
+                        "io.quorlite.jdbc (automatic)",
                         "io.quorlite.jdbc.session",
                         "io.quorlite.node",
                         "io.quorlite.remote",
-                        "io.quorlite.spring",
+                        "io.quorlite.spring (automatic)",
                         "io.quorlite.testkit");
+        assertThat(modules)
+                .filteredOn(module -> !module.isAutomatic())
+                .allSatisfy(module -> assertThat(module.exports())
+                        .filteredOn(export -> !export.isQualified())
+                        .map(export -> export.source())
+                        .containsExactlyInAnyOrderElementsOf(module.packages().stream()
+                                .filter(name -> !name.contains(".internal") && name.startsWith("io.quorlite."))
+                                .toList()));
+    }
+
+    /** The build does not compile against the descriptors, so this test does what the compiler would do. */
+    @Test
+    @Full
+    void everyLibraryCanReachTheClassesThatItUses() throws IOException {
+        List<Path> jars = new ArrayList<>(List.of(jar("testing/datastore-testkit")));
+        jars.add(ROOT.resolve("node-agent/target/lib"));
+        ModuleFinder finder = ModuleFinder.of(jars.toArray(Path[]::new));
+        List<String> names = finder.findAll().stream()
+                .map(module -> module.descriptor().name())
+                .filter(name -> name.startsWith("io.quorlite.") || name.equals("org.jspecify"))
+                .toList();
+        Configuration graph = Configuration.empty()
+                .resolve(ModuleFinder.compose(finder, ModuleFinder.ofSystem()), ModuleFinder.of(), names);
+        Map<String, ModuleDescriptor> owners = new HashMap<>();
+        for (ModuleReference module :
+                ModuleFinder.compose(finder, ModuleFinder.ofSystem()).findAll()) {
+            module.descriptor().packages().forEach(name -> owners.put(name, module.descriptor()));
+        }
+        Set<String> unreachable = new TreeSet<>();
+        for (String library : ApiBaseline.LIBRARIES) {
+            ModuleDescriptor user = descriptor(jar(library));
+            for (JavaClass type : new ClassFileImporter().importPath(ROOT.resolve(library + "/target/classes"))) {
+                for (Dependency used : type.getDirectDependenciesFromSelf()) {
+                    String name = used.getTargetClass().getBaseComponentType().getPackageName();
+                    ModuleDescriptor owner = owners.get(name);
+                    if (owner != null && !owner.name().equals(user.name()) && !reaches(graph, user, owner, name)) {
+                        unreachable.add(user.name() + " uses " + owner.name() + "/" + name);
+                    }
+                }
+            }
+        }
+        assertThat(owners).containsKeys("io.quorlite.internal.support", "org.slf4j");
+        assertThat(unreachable).isEmpty();
+    }
+
+    private static boolean reaches(Configuration graph, ModuleDescriptor user, ModuleDescriptor owner, String name) {
+        boolean reads = user.isAutomatic()
+                || graph.findModule(user.name()).orElseThrow().reads().stream()
+                        .anyMatch(read -> read.name().equals(owner.name()));
+        return reads
+                && (owner.isAutomatic()
+                        || owner.exports().stream()
+                                .anyMatch(export -> export.source().equals(name)
+                                        && (!export.isQualified()
+                                                || export.targets().contains(user.name()))));
+    }
+
+    private static ModuleDescriptor descriptor(Path jar) {
+        return ModuleFinder.of(jar).findAll().iterator().next().descriptor();
     }
 
     /** Also fails if two jars share a package, or if a jar's file name yields no valid module name. */

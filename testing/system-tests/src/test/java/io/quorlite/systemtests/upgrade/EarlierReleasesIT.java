@@ -94,7 +94,7 @@ class EarlierReleasesIT {
             former.form(all);
             Diagnostics.saveOnFailure(cluster, () -> {
                 former.ok(n1, "sql", "--create", "app", "-c", SqlInsertLoad.CREATE_TABLE);
-                try (SqlInsertLoad inserts = new SqlInsertLoad(all)) {
+                try (SqlInsertLoad inserts = new SqlInsertLoad(all, former)) {
                     inserts.awaitProgress();
                     killAllAndStartThisBuild(all);
                     inserts.awaitProgress();

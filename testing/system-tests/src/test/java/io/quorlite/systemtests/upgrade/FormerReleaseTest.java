@@ -60,7 +60,7 @@ class FormerReleaseTest {
                 former.ok(n1, "sql", "app", "-c", SqlInsertLoad.CREATE_TABLE);
                 former.ok(n1, "quota", "set", "/tenant/", "--keys", "1");
                 String firstBase = awaitBaseBackup(backup);
-                try (SqlInsertLoad inserts = new SqlInsertLoad(cluster.nodes(1, 2, 3))) {
+                try (SqlInsertLoad inserts = new SqlInsertLoad(cluster.nodes(1, 2, 3), former)) {
                     try (RecordedLoad load = new RecordedLoad(cluster, cluster.nodes(1, 2, 3))) {
                         inserts.awaitProgress();
                         joinAcrossVersions(former, cluster);
@@ -93,6 +93,7 @@ class FormerReleaseTest {
         assertThat(older.members()).hasSize(3);
         older.ok("backup", "create", "-f", older.directory() + "-backup.db");
         older.awaitStatus(AgentNode.OK);
+        assertThat(older.run("sql", "app", "-c", "SELECT 1").err()).contains("before 0.7");
         assertThat(older.exits(WARNINGS, "upgrade", "check").out().lines().filter(line -> !line.endsWith("(pass)")))
                 .singleElement()
                 .asString()

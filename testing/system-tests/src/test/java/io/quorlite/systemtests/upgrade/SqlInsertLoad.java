@@ -4,7 +4,9 @@ import static io.quorlite.testing.Polling.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.systemtests.fixture.AgentNode;
+import io.quorlite.systemtests.fixture.FormerBuild;
 import io.quorlite.testing.SafetyVerdict;
+import java.io.IOException;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
@@ -39,6 +41,7 @@ final class SqlInsertLoad implements AutoCloseable {
     private static final String OUTCOME_UNKNOWN = "08007";
 
     private final List<AgentNode> nodes;
+    private final FormerDriver driver;
     private final Set<Integer> acknowledged = ConcurrentHashMap.newKeySet();
     private final Set<Integer> unknown = ConcurrentHashMap.newKeySet();
     private final CountDownLatch stopped = new CountDownLatch(1);
@@ -46,7 +49,9 @@ final class SqlInsertLoad implements AutoCloseable {
     private volatile @Nullable Exception failure;
 
     /** Starts the load on {@code nodes}. The table must exist. */
-    SqlInsertLoad(List<AgentNode> nodes) {
+    /** The driver is that of an earlier release, because applications are upgraded after the nodes. */
+    SqlInsertLoad(List<AgentNode> nodes, FormerBuild release) throws IOException {
+        this.driver = new FormerDriver(release);
         this.nodes = nodes;
         thread.setDaemon(true);
         thread.start();
@@ -54,7 +59,10 @@ final class SqlInsertLoad implements AutoCloseable {
 
     /** Connects to one of {@code nodes}, with the client certificate of the first. */
     static Connection connect(List<AgentNode> nodes) throws SQLException {
-        Connection connection = DriverManager.getConnection(url(nodes));
+        return limited(DriverManager.getConnection(url(nodes)));
+    }
+
+    private static Connection limited(Connection connection) throws SQLException {
         connection.setNetworkTimeout(Runnable::run, CALL_MILLIS_MAX);
         return connection;
     }
@@ -72,7 +80,7 @@ final class SqlInsertLoad implements AutoCloseable {
             int n = 0;
             while (n < INSERTS_MAX && pause()) {
                 boolean sent = false;
-                try (Connection connection = connect(nodes);
+                try (Connection connection = limited(driver.connect(url(nodes)));
                         Statement statement = connection.createStatement()) {
                     do {
                         sent = true;
@@ -91,7 +99,7 @@ final class SqlInsertLoad implements AutoCloseable {
                     }
                 }
             }
-        } catch (SQLException | InterruptedException | RuntimeException e) {
+        } catch (SQLException | InterruptedException | ReflectiveOperationException | RuntimeException e) {
             failure = e;
         }
     }
@@ -118,7 +126,7 @@ final class SqlInsertLoad implements AutoCloseable {
      * Stops the load, and checks that all nodes have the same rows: every acknowledged insert once, and no insert that
      * was reported as failed.
      */
-    void judge(List<AgentNode> all) throws SQLException, InterruptedException {
+    void judge(List<AgentNode> all) throws SQLException, InterruptedException, IOException {
         close();
         assertThat(thread.isAlive()).as("the load is still running").isFalse();
         requireNoFailure();
@@ -159,8 +167,9 @@ final class SqlInsertLoad implements AutoCloseable {
     }
 
     @Override
-    public void close() throws InterruptedException {
+    public void close() throws InterruptedException, IOException {
         stopped.countDown();
         thread.join(2L * CALL_MILLIS_MAX);
+        driver.close();
     }
 }

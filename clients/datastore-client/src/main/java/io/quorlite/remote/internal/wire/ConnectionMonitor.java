@@ -6,16 +6,16 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The driver's only long-lived thread, which calls {@link GrpcConnection#tick} on all open connections once a second.
+ * The driver's only long-lived thread, which calls {@link FrameConnection#tick} on all open connections once a second.
  * The thread exits after the last connection has closed. Thread-safe.
  */
 final class ConnectionMonitor {
-    private static final Set<GrpcConnection> OPEN = new HashSet<>(); // its lock also guards the field "running"
+    private static final Set<FrameConnection> OPEN = new HashSet<>(); // its lock also guards the field "running"
     private static boolean running;
 
     private ConnectionMonitor() {}
 
-    static void add(GrpcConnection connection) {
+    static void add(FrameConnection connection) {
         synchronized (OPEN) {
             if (!running) {
                 Thread thread = new Thread(null, ConnectionMonitor::run, "quorlite-keepalive", 0, false);
@@ -27,7 +27,7 @@ final class ConnectionMonitor {
         }
     }
 
-    static void remove(GrpcConnection connection) {
+    static void remove(FrameConnection connection) {
         synchronized (OPEN) {
             OPEN.remove(connection);
         }
@@ -37,7 +37,7 @@ final class ConnectionMonitor {
         while (true) {
             try {
                 TimeUnit.SECONDS.sleep(1);
-                List<GrpcConnection> open;
+                List<FrameConnection> open;
                 synchronized (OPEN) {
                     running = !OPEN.isEmpty();
                     if (!running) {
@@ -45,7 +45,7 @@ final class ConnectionMonitor {
                     }
                     open = List.copyOf(OPEN);
                 }
-                open.forEach(GrpcConnection::tick);
+                open.forEach(FrameConnection::tick);
             } catch (InterruptedException | OutOfMemoryError e) {
                 // Keep this thread running, because open connections still need it. The application may recover from an
                 // OutOfMemoryError.

@@ -2,6 +2,7 @@ package io.quorlite.remote.internal.wire;
 
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.Authenticator;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -10,7 +11,6 @@ import java.net.Proxy;
 import java.net.ProxySelector;
 import java.net.URI;
 import java.net.UnknownHostException;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
@@ -39,9 +39,10 @@ final class Dialer {
         }
         ClientSocket socket = connectDirectly(proxy.getHostString(), proxy.getPort(), deadlineNanos);
         try {
-            tunnel(socket, proxy, authority, deadlineNanos);
+            socket.blockUntil(deadlineNanos);
+            tunnel(socket, proxy, authority);
             return socket;
-        } catch (IOException | InterruptedException | RuntimeException e) {
+        } catch (IOException | RuntimeException e) {
             socket.close();
             throw e;
         }
@@ -60,8 +61,7 @@ final class Dialer {
         return connectToAny(resolve(host, deadlineNanos), port, deadlineNanos);
     }
 
-    static ClientSocket connectToAny(InetAddress[] addresses, int port, long deadlineNanos)
-            throws IOException, InterruptedException {
+    static ClientSocket connectToAny(InetAddress[] addresses, int port, long deadlineNanos) throws IOException {
         IOException failure = new UnknownHostException("the host has no address");
         for (int i = 0; i < addresses.length; i++) {
             InetAddress address = addresses[i];
@@ -98,26 +98,18 @@ final class Dialer {
         }
     }
 
-    private static void tunnel(ClientSocket socket, InetSocketAddress proxy, String authority, long deadlineNanos)
-            throws IOException, InterruptedException {
+    private static void tunnel(ClientSocket socket, InetSocketAddress proxy, String authority) throws IOException {
         String request = "CONNECT " + authority + " HTTP/1.1\r\nHost: " + authority + "\r\n" + credentials(proxy);
-        ByteBuffer unsent = StandardCharsets.US_ASCII.encode(request + "\r\n");
-        while (!socket.write(unsent)) {
-            socket.awaitBefore(deadlineNanos);
-        }
+        socket.getOutputStream().write((request + "\r\n").getBytes(StandardCharsets.US_ASCII));
         String name = "the proxy " + proxy.getHostString() + ":" + proxy.getPort();
         StringBuilder response = new StringBuilder();
-        ByteBuffer next = ByteBuffer.allocate(
-                1); // read one byte at a time: the bytes after the proxy's response come from the server
+        InputStream in = socket.getInputStream();
         while (response.indexOf("\r\n\r\n", response.length() - 4) < 0) {
-            int count = socket.read(next.clear());
-            if (count < 0 || response.length() >= PROXY_RESPONSE_BYTES_MAX) {
+            int next = in.read();
+            if (next < 0 || response.length() >= PROXY_RESPONSE_BYTES_MAX) {
                 throw new EOFException(name + " sent no valid response to CONNECT");
-            } else if (count == 0) {
-                socket.awaitBefore(deadlineNanos);
-            } else {
-                response.append((char) (next.get(0) & 0xff));
             }
+            response.append((char) next);
         }
         String status = response.substring(0, response.indexOf("\r\n"));
         if (!status.matches("HTTP/1\\.[01] 2[0-9][0-9]( .*)?")) {

@@ -1,11 +1,8 @@
 package io.quorlite.remote.internal.wire;
 
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.HexFormat;
 import java.util.Locale;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,39 +48,11 @@ public record GrpcStatus(
         return new GrpcStatus(Code.UNAVAILABLE, message == null ? root.toString() : message, failure);
     }
 
-    /** Returns the status in a response's last headers. A proxy may send only an HTTP status. */
-    static GrpcStatus of(Map<String, String> headers) {
-        String number = headers.get("grpc-status");
-        if (number != null) {
-            boolean known = number.matches("[0-9]{1,2}") && Integer.parseInt(number) < Code.values().length;
-            return new GrpcStatus(
-                    known ? Code.values()[Integer.parseInt(number)] : Code.UNKNOWN,
-                    percentDecoded(headers.getOrDefault("grpc-message", "")));
-        }
-        String http = headers.getOrDefault(Hpack.STATUS, "200");
-        Code code = switch (http) {
-            case "400" -> Code.INTERNAL;
-            case "401" -> Code.UNAUTHENTICATED;
-            case "403" -> Code.PERMISSION_DENIED;
-            case "404" -> Code.UNIMPLEMENTED;
-            case "429", "502", "503", "504" -> Code.UNAVAILABLE;
-            default -> Code.UNKNOWN;
-        };
-        return new GrpcStatus(code, "the response has the HTTP status " + http + " and no gRPC status");
-    }
-
-    private static String percentDecoded(String text) {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        int at = 0;
-        while (at < text.length()) {
-            boolean escape = text.charAt(at) == '%'
-                    && at + 2 < text.length()
-                    && HexFormat.isHexDigit(text.charAt(at + 1))
-                    && HexFormat.isHexDigit(text.charAt(at + 2));
-            bytes.write(escape ? HexFormat.fromHexDigits(text, at + 1, at + 3) : text.charAt(at));
-            at += escape ? 3 : 1;
-        }
-        return bytes.toString(StandardCharsets.UTF_8);
+    /** Returns the status in the frame with which a server ends a call. */
+    static GrpcStatus of(byte[] payload) {
+        return new GrpcStatus(
+                payload[0] < Code.values().length ? Code.values()[payload[0]] : Code.UNKNOWN,
+                new String(payload, 1, payload.length - 1, StandardCharsets.UTF_8));
     }
 
     /** Returns the first line of the description, or the code's name if there is no description. */

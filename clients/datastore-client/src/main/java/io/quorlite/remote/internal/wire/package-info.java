@@ -1,9 +1,4 @@
-/**
- * A gRPC client for one call at a time, which needs only the JDK. The calling thread writes its request and reads the
- * response itself, so a call wakes no other thread. {@link io.quorlite.remote.internal.wire.GrpcConnection} is the
- * entry point. The package implements only the parts of HTTP/2 (RFC 9113) and HPACK (RFC 7541) that such a client
- * needs.
- */
+/** The driver's connections, on the JDK alone: sockets, proxies, frames and keepalive. */
 @NullMarked
 package io.quorlite.remote.internal.wire;
 

@@ -1,6 +1,6 @@
 package io.quorlite.jdbc.session.internal;
 
-/** The constants of the gRPC stream that carries a remote SQL session. The driver and the server share them. */
+/** The constants of the call that carries a remote SQL session. The driver and the server share them. */
 public final class SessionStream {
     public static final String SERVICE = "quorlite.sql.v1.Sessions";
     public static final String METHOD = SERVICE + "/Converse";
@@ -13,12 +13,6 @@ public final class SessionStream {
 
     /** The response header in which a member reports whether it is the leader, as {@code true} or {@code false}. */
     public static final String IS_LEADER = "quorlite-is-leader";
-
-    /**
-     * The id of the HTTP/2 setting with which the driver announces that its connection carries one SQL session. The
-     * driver sends it as its first setting. HTTP/2 requires other servers and proxies to ignore it.
-     */
-    public static final int SESSION_SETTING = 0xf151;
 
     /** The description of the status with which a member ends its streams in a planned stop. */
     public static final String STOPPING = "this member is stopping";

@@ -6,13 +6,15 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import org.snakeyaml.engine.v2.api.LoadSettings;
-import org.snakeyaml.engine.v2.api.lowlevel.Parse;
 import org.snakeyaml.engine.v2.common.Anchor;
 import org.snakeyaml.engine.v2.events.AliasEvent;
 import org.snakeyaml.engine.v2.events.CollectionEndEvent;
 import org.snakeyaml.engine.v2.events.CollectionStartEvent;
 import org.snakeyaml.engine.v2.events.Event;
 import org.snakeyaml.engine.v2.events.ScalarEvent;
+import org.snakeyaml.engine.v2.parser.Parser;
+import org.snakeyaml.engine.v2.parser.ParserImpl;
+import org.snakeyaml.engine.v2.scanner.StreamReader;
 
 /**
  * Measures YAML text as if every alias were replaced by the value that it names. The measurement reads the parser's
@@ -42,7 +44,8 @@ final class YamlExpansion {
      */
     static Optional<String> problem(LoadSettings settings, String text) {
         YamlExpansion expansion = new YamlExpansion();
-        for (Event event : new Parse(settings).parseString(text)) {
+        for (Parser parser = new ParserImpl(settings, new StreamReader(settings, text)); parser.hasNext(); ) {
+            Event event = parser.next();
             Optional<String> problem = expansion.add(event).or(expansion::exceededLimit);
             if (problem.isPresent()) {
                 int line = event.getStartMark().map(mark -> mark.getLine() + 1).orElse(1);

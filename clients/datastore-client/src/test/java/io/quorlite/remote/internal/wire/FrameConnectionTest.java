@@ -3,13 +3,8 @@ package io.quorlite.remote.internal.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.grpc.Metadata;
-import io.grpc.Server;
-import io.grpc.ServerCall;
-import io.grpc.ServerServiceDefinition;
-import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.quorlite.jdbc.session.internal.Frames;
 import io.quorlite.jdbc.session.internal.SessionStream;
-import io.quorlite.jdbc.session.internal.grpc.SessionFrame;
 import io.quorlite.testing.JdkSensitive;
 import io.quorlite.testing.RealTime;
 import java.io.BufferedReader;
@@ -17,7 +12,6 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.ProxySelector;
 import java.net.ServerSocket;
@@ -36,18 +30,17 @@ import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 @RealTime
 @Timeout(120)
 @JdkSensitive
-class GrpcConnectionTest implements ResponseListener {
+class FrameConnectionTest implements ResponseListener {
     private static final String LOOPBACK = "127.0.0.1";
     private static final int TIMEOUT_MILLIS = 60_000;
 
     private final CompletableFuture<GrpcStatus> closed = new CompletableFuture<>();
-    private CompletableFuture<byte[]> response = new CompletableFuture<>();
+    private final CompletableFuture<byte[]> response = new CompletableFuture<>();
+    private final CompletableFuture<Socket> accepted = new CompletableFuture<>();
 
     @Override
     public void onMessage(byte[] message) {
@@ -64,65 +57,72 @@ class GrpcConnectionTest implements ResponseListener {
         return new ServerSocket(0, 1, InetAddress.getByName(LOOPBACK));
     }
 
-    private GrpcConnection call(String host, int port) throws Exception {
-        GrpcConnection connection = GrpcConnection.open(host, port, null, TIMEOUT_MILLIS);
+    /** Starts a call on a server that sends only its preface. */
+    private FrameConnection call(ServerSocket server) throws Exception {
+        var unused = accepted.completeAsync(() -> {
+            try {
+                Socket socket = server.accept();
+                socket.getOutputStream().write(Frames.PREFACE.getBytes(StandardCharsets.US_ASCII));
+                return socket;
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
+        return call(LOOPBACK, server.getLocalPort());
+    }
+
+    private FrameConnection call(String host, int port) throws Exception {
+        FrameConnection connection = FrameConnection.open(host, port, null, TIMEOUT_MILLIS);
         connection.start(SessionStream.METHOD, Map.of(), this);
         return connection;
     }
 
-    /** The small window needs many window updates. The large one lets the socket's buffer fill. */
-    @ParameterizedTest
-    @ValueSource(ints = {20_000, 16 << 20})
-    void exchangesMoreThanBothWindowsWithGrpcServer(int windowBytes) throws Exception {
-        ServerServiceDefinition echo = ServerServiceDefinition.builder(SessionStream.SERVICE)
-                .addMethod(SessionFrame.CONVERSE, (call, headers) -> {
-                    call.sendHeaders(new Metadata());
-                    call.request(Integer.MAX_VALUE);
-                    return new ServerCall.Listener<SessionFrame>() {
-                        @Override
-                        public void onMessage(SessionFrame request) {
-                            call.sendMessage(request);
-                        }
-                    };
-                })
-                .build();
-        Server server = NettyServerBuilder.forAddress(new InetSocketAddress(LOOPBACK, 0))
-                .flowControlWindow(windowBytes)
-                .addService(echo)
-                .build()
-                .start();
-        byte[] message = new byte[3 << 20];
+    /** The server reads nothing until the client has queued more than the socket's buffers hold. */
+    @Test
+    void sendsWithoutBlockingAndReassemblesFrames() throws Exception {
+        byte[] message = new byte[20 << 20];
         new Random(1).nextBytes(message);
-        try (GrpcConnection connection = call("localhost", server.getPort())) {
-            for (int i = 0; i < 2; i++) {
-                response = new CompletableFuture<>();
-                ByteBuffer request = ByteBuffer.allocate(GrpcConnection.PREFIX_BYTES + message.length);
-                connection.send(GrpcConnection.putPrefix(request, message.length)
-                        .put(message)
-                        .flip());
-                connection.await(response, Long.MAX_VALUE);
-                assertThat(ByteBuffer.wrap(response.get())).isEqualTo(ByteBuffer.wrap(message));
-            }
-        } finally {
-            server.shutdownNow();
+        try (ServerSocket server = listen();
+                FrameConnection connection = call(server)) {
+            connection.send(Frames.frame(Frames.MESSAGE, message));
+            var unused = CompletableFuture.runAsync(() -> {
+                try (Socket echo = accepted.join()) {
+                    echo.getInputStream().skipNBytes(Frames.PREFACE.length());
+                    echo.getInputStream().transferTo(echo.getOutputStream());
+                } catch (IOException e) {
+                    response.completeExceptionally(e);
+                }
+            });
+            connection.await(response, Long.MAX_VALUE);
+            assertThat(ByteBuffer.wrap(response.get())).isEqualTo(ByteBuffer.wrap(message));
+        }
+    }
+
+    @Test
+    void recognizesAnHttpServer() throws Exception {
+        try (ServerSocket server = listen()) {
+            var unused = respond(server, "HTTP/1.1 400 Bad Request\r\n\r\n");
+            assertThatThrownBy(() -> call(LOOPBACK, server.getLocalPort()))
+                    .isInstanceOfSatisfying(
+                            FrameConnection.ForeignServerException.class,
+                            e -> assertThat(e.speaksHttp).isTrue());
         }
     }
 
     @Test
     void closesConnectionAndReleasesCallerIfServerIgnoresPing() throws Exception {
         try (ServerSocket server = listen();
-                GrpcConnection connection = call(LOOPBACK, server.getLocalPort())) {
+                FrameConnection connection = call(server)) {
             var unused = CompletableFuture.runAsync(() -> {
-                for (int i = 0; i < GrpcConnection.PING_SECONDS + GrpcConnection.PING_TIMEOUT_SECONDS; i++) {
+                for (int i = 0; i < FrameConnection.PING_SECONDS + FrameConnection.PING_TIMEOUT_SECONDS; i++) {
                     connection.tick();
                 }
             });
-            connection.await(closed, TimeUnit.SECONDS.toNanos(GrpcConnection.PING_SECONDS));
+            connection.await(closed, TimeUnit.SECONDS.toNanos(FrameConnection.PING_SECONDS));
 
             assertThat(closed.get().text()).isEqualTo("the server did not reply to a ping within 10 s");
-            try (Socket accepted = server.accept()) {
-                assertThat(accepted.getInputStream().readAllBytes())
-                        .endsWith(0, 0, 8, 6, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
+            try (Socket socket = accepted.get()) {
+                assertThat(socket.getInputStream().readAllBytes()).endsWith(Frames.PING, 0, 0, 0, 0);
             }
         }
     }
@@ -130,9 +130,9 @@ class GrpcConnectionTest implements ResponseListener {
     @Test
     void interruptAndTimeoutLeaveConnectionOpen() throws Exception {
         try (ServerSocket server = listen();
-                GrpcConnection connection = call(LOOPBACK, server.getLocalPort())) {
+                FrameConnection connection = call(server)) {
             Thread.currentThread().interrupt();
-            connection.send(ByteBuffer.allocate(GrpcConnection.PREFIX_BYTES));
+            connection.send(Frames.frame(Frames.MESSAGE, new byte[0]));
 
             assertThatThrownBy(() -> connection.await(closed, Long.MAX_VALUE)).isInstanceOf(InterruptedException.class);
             assertThatThrownBy(() -> connection.await(closed, 1_000_000)).isInstanceOf(TimeoutException.class);
@@ -151,24 +151,9 @@ class GrpcConnectionTest implements ResponseListener {
                 ClientSocket socket = Dialer.connectToAny(
                         addresses, server.getLocalPort(), System.nanoTime() + TimeUnit.SECONDS.toNanos(2))) {
             server.setSoTimeout(TIMEOUT_MILLIS);
-            socket.write(ByteBuffer.wrap(new byte[] {7}));
-            try (Socket accepted = server.accept()) {
-                assertThat(accepted.getInputStream().read()).isEqualTo(7);
-            }
-        }
-    }
-
-    @Test
-    void requestsAnAcknowledgementWhileHeadersAreLate() throws Exception {
-        try (ServerSocket server = listen()) {
-            try (GrpcConnection connection = call(LOOPBACK, server.getLocalPort())) {
-                assertThatThrownBy(() -> connection.awaitHeaders(closed, TimeUnit.MILLISECONDS.toNanos(500)))
-                        .isInstanceOf(TimeoutException.class);
-            }
-            try (Socket accepted = server.accept()) {
-                assertThat(accepted.getInputStream().readAllBytes())
-                        .as("empty settings")
-                        .endsWith(0, 0, 0, 4, 0, 0, 0, 0, 0);
+            socket.getOutputStream().write(7);
+            try (Socket reached = server.accept()) {
+                assertThat(reached.getInputStream().read()).isEqualTo(7);
             }
         }
     }
@@ -176,7 +161,7 @@ class GrpcConnectionTest implements ResponseListener {
     @Test
     void tlsHandshakeTimesOut() throws Exception {
         try (ServerSocket server = listen()) {
-            assertThatThrownBy(() -> GrpcConnection.open(LOOPBACK, server.getLocalPort(), SSLContext.getDefault(), 50))
+            assertThatThrownBy(() -> FrameConnection.open(LOOPBACK, server.getLocalPort(), SSLContext.getDefault(), 50))
                     .isInstanceOf(SocketTimeoutException.class);
         }
     }
@@ -198,11 +183,15 @@ class GrpcConnectionTest implements ResponseListener {
                 @Override
                 public void connectFailed(URI uri, SocketAddress address, IOException failure) {}
             });
-            CompletableFuture<List<String>> lines = respond(proxy, "HTTP/1.1 200 OK\r\nVia: proxy\r\n\r\n");
+            CompletableFuture<List<String>> lines =
+                    respond(proxy, "HTTP/1.1 200 OK\r\nVia: proxy\r\n\r\n" + Frames.PREFACE);
             call("localhost", port).close();
             assertThat(lines.get())
                     .startsWith(
-                            "CONNECT localhost:" + port + " HTTP/1.1", "Host: localhost:" + port, "", "PRI * HTTP/2.0");
+                            "CONNECT localhost:" + port + " HTTP/1.1",
+                            "Host: localhost:" + port,
+                            "",
+                            Frames.PREFACE.strip());
 
             var unused = respond(proxy, "HTTP/1.1 407 Proxy Authentication Required\r\n\r\n");
             assertThatThrownBy(() -> call("localhost", port))

@@ -1,9 +1,10 @@
 package io.quorlite.remote.internal;
 
+import io.quorlite.jdbc.session.internal.Frames;
 import io.quorlite.jdbc.session.internal.SessionStream;
 import io.quorlite.jdbc.session.internal.remote.SqlTransport;
 import io.quorlite.jdbc.session.internal.remote.SqlTransportException;
-import io.quorlite.remote.internal.wire.GrpcConnection;
+import io.quorlite.remote.internal.wire.FrameConnection;
 import io.quorlite.remote.internal.wire.GrpcStatus;
 import io.quorlite.remote.internal.wire.ResponseListener;
 import java.nio.ByteBuffer;
@@ -17,25 +18,19 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The client's transport for one remote SQL session: a bidirectional gRPC stream on a dedicated connection.
- * Thread-safe.
- */
-final class GrpcSqlTransport implements SqlTransport, ResponseListener {
+/** The client's transport for one remote SQL session: one call on a dedicated connection. Thread-safe. */
+final class NetworkTransport implements SqlTransport, ResponseListener {
     /**
      * The interval at which the client polls for the result of a slow statement. Polling also keeps the connection from
      * appearing idle.
      */
     private static final int WAIT_MILLIS = 20_000;
 
-    /**
-     * The chunk size for splitting a large request into several gRPC messages. Every server accepts gRPC messages of
-     * this size.
-     */
-    private static final int PART_BYTES = 1 << 20;
+    /** The size of the parts of a large request. */
+    private static final int PART_BYTES = Frames.CLIENT_BYTES_MAX - Integer.BYTES;
 
     private final String address;
-    private final GrpcConnection connection;
+    private final FrameConnection connection;
     private final CompletableFuture<GrpcStatus> begun = new CompletableFuture<>();
     private final Map<Integer, CompletableFuture<byte[]>> pending = new ConcurrentHashMap<>();
     private final AtomicInteger lastRequestNumber = new AtomicInteger();
@@ -47,15 +42,15 @@ final class GrpcSqlTransport implements SqlTransport, ResponseListener {
      *
      * @param connection closed when the stream closes
      */
-    GrpcSqlTransport(String address, GrpcConnection connection) {
+    NetworkTransport(String address, FrameConnection connection) {
         this.address = address;
         this.connection = connection;
     }
 
-    /** Starts the session's gRPC stream. Returns {@code OK} if the server accepts the stream, or else its error. */
+    /** Starts the session's stream. Returns {@code OK} if the server accepts the stream, or else its error. */
     GrpcStatus begin(Map<String, String> headers, long timeoutNanos) throws InterruptedException, TimeoutException {
         connection.start(SessionStream.METHOD, headers, this);
-        connection.awaitHeaders(begun, timeoutNanos);
+        connection.await(begun, timeoutNanos);
         return begun.join();
     }
 
@@ -98,7 +93,7 @@ final class GrpcSqlTransport implements SqlTransport, ResponseListener {
         connection.close();
     }
 
-    /** Returns whether a working member has sent the status. A proxy reports a crashed member as unavailable too. */
+    /** Returns whether a working member has sent the status. */
     private static boolean isDeliberate(GrpcStatus status) {
         return switch (status.code()) {
             case UNAUTHENTICATED, PERMISSION_DENIED, RESOURCE_EXHAUSTED -> true;
@@ -114,7 +109,7 @@ final class GrpcSqlTransport implements SqlTransport, ResponseListener {
         // did not receive the message.
         if (!isClosed()) {
             int number = lastRequestNumber.incrementAndGet() & ~SessionStream.MORE;
-            ByteBuffer frames = frames(number, message);
+            byte[] frames = frames(number, message);
             CompletableFuture<byte[]> reply = new CompletableFuture<>();
             pending.put(number, reply);
             if (connection.send(frames)) {
@@ -125,17 +120,17 @@ final class GrpcSqlTransport implements SqlTransport, ResponseListener {
         return CompletableFuture.failedFuture(new SqlTransportException(false, String.valueOf(closeReason.get())));
     }
 
-    private static ByteBuffer frames(int number, byte[] message) {
+    private static byte[] frames(int number, byte[] message) {
         int parts = Math.max(1, (message.length + PART_BYTES - 1) / PART_BYTES);
-        ByteBuffer frames = ByteBuffer.allocate(message.length + parts * (GrpcConnection.PREFIX_BYTES + Integer.BYTES));
+        ByteBuffer frames = ByteBuffer.allocate(message.length + parts * (Frames.HEADER_BYTES + Integer.BYTES));
         for (int part = 0; part < parts; part++) {
             int from = part * PART_BYTES;
             int length = Math.min(PART_BYTES, message.length - from);
-            GrpcConnection.putPrefix(frames, Integer.BYTES + length)
+            Frames.header(frames, Frames.MESSAGE, Integer.BYTES + length)
                     .putInt(part < parts - 1 ? number | SessionStream.MORE : number)
                     .put(message, from, length);
         }
-        return frames.flip();
+        return frames.array();
     }
 
     @Override
