@@ -195,6 +195,7 @@
             <doclint>all,-missing</doclint>
             <quiet>true</quiet>
             <notimestamp>true</notimestamp>
+            <legacyMode>true</legacyMode> <!-- the module descriptors are not among the sources -->
             <excludePackageNames>*.internal:*.internal.*:io.quorlite.etcd.proto.*</excludePackageNames>
           </configuration>
           <executions><execution><id>javadoc</id><phase>${sources.phase}</phase><goals><goal>jar</goal></goals></execution></executions>

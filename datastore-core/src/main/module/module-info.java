@@ -8,6 +8,7 @@ open module io.quorlite.datastore {
     requires io.grpc.netty.shaded;
     requires io.quorlite.sofajraft;
     requires java.management;
+    requires jdk.unsupported;
     requires org.slf4j;
     requires org.xerial.sqlitejdbc;
     requires static org.jspecify;

@@ -1,5 +1,5 @@
 /** The SQL session interface, and the code that the driver and the store share. */
-module io.quorlite.jdbc.session {
+open module io.quorlite.jdbc.session {
     requires static io.grpc;
     requires static org.jspecify;
 

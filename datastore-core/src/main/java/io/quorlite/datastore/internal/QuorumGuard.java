@@ -138,9 +138,4 @@ public final class QuorumGuard {
     private static long alive(List<RoleMember> voters) {
         return voters.stream().filter(m -> m.online() && m.caughtUp()).count();
     }
-
-    /** Returns the steps that a refusal about the named member may suggest. The leader sends only its text. */
-    public static List<Step> steps(String name) {
-        return List.of(Step.of("reset"), Step.of("remove-node", Step.quoted(name)), Step.of("recover force-single"));
-    }
 }

@@ -227,7 +227,7 @@ public final class BackgroundProcess {
             return new AgentException(
                     exitCode,
                     "START_FAILED",
-                    words.startsWith(NOT_STARTED) ? words : NOT_STARTED + ": " + words,
+                    Advice.stored(words.startsWith(NOT_STARTED) ? words : NOT_STARTED + ": " + words),
                     "Log: " + log);
         }
         return new AgentException(

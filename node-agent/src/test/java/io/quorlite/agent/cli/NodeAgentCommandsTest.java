@@ -1,5 +1,6 @@
 package io.quorlite.agent.cli;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -31,7 +32,7 @@ class NodeAgentCommandsTest {
             CommandLine parser = NodeAgent.parser("help");
             for (String word : command.split(" ", -1)) {
                 assertThat(parser.getSubcommands()).as(command).containsKey(word);
-                parser = parser.getSubcommands().get(word);
+                parser = requireNonNull(parser.getSubcommands().get(word));
             }
         });
     }

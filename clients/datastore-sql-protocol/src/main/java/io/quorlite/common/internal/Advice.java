@@ -58,9 +58,14 @@ public record Advice(String text, List<Step> steps) implements CharSequence, Ser
         return steps.isEmpty() ? null : steps;
     }
 
-    /** Returns a message from JSON, which omits an empty text and an empty list. */
+    /** Returns a message from JSON, which omits an empty text. The previous release sends its steps only as text. */
     public static Advice received(@Nullable String text, @Nullable List<Step> steps) {
-        return new Advice(text == null ? "" : text, steps == null ? List.of() : steps);
+        return text == null ? of() : steps == null ? stored(text) : new Advice(text, steps);
+    }
+
+    /** Returns a message that was kept as plain text. Each step in it must have the default wording. */
+    public static Advice stored(String text) {
+        return new Advice(text, text.contains(Step.PROGRAM) ? Step.shownIn(text) : List.of());
     }
 
     /** Returns the message with an edited text, and with the steps that remain in it. */

@@ -2,7 +2,9 @@ package io.quorlite.common.internal;
 
 import java.io.Serializable;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,6 +68,25 @@ public record Step(
     @Override
     public String toString() {
         return line(PROGRAM, "");
+    }
+
+    /**
+     * Parses the steps in a text. Where a step's arguments end is unknown, so only {@code --data-dir} makes them count.
+     */
+    static List<Step> shownIn(String text) {
+        String command =
+                "(?:(?:sql token|token|certs|config|recover|backup|quota|upgrade) (?!and |describes))?[a-z][a-z-]*+";
+        String directory = "(?: ((?:(?!" + PROGRAM + " )[^;\\n])+?))?? --data-dir ([^\\s']*[^\\s'.,;]|'[^']*')";
+        return Pattern.compile(
+                        "(?:\\[on ([^\\]]+)] )?(?<![\\w/.=-])" + PROGRAM + " (" + command + ")(?:" + directory + ")?")
+                .matcher(text)
+                .results()
+                .map(line -> new Step(
+                        line.group(2),
+                        line.group(3) == null ? "" : line.group(3),
+                        line.group(1),
+                        line.group(4) == null ? null : line.group(4).replace("'", "")))
+                .toList();
     }
 
     /** Quotes a word for a POSIX shell if necessary. */

@@ -246,7 +246,7 @@ public final class GrpcServer {
 
         KeepAlive keepAlive = config.keepAlive();
         builder.protocolNegotiator(new PrefaceNegotiator(
-                        http(listener), listener, dedicated, httpStreams, largeRequests, requestMemory))
+                        http(listener), listener, dedicated, httpStreams, largeRequests, requestMemory, keepAlive))
                 .channelFactory(() -> loops.listening(address, accepted))
                 .bossEventLoopGroup(loops.acceptor())
                 .workerEventLoopGroup(loops.workers())

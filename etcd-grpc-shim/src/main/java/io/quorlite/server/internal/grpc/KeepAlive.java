@@ -14,4 +14,13 @@ public record KeepAlive(Duration clientIntervalMin, Duration interval, Duration 
     /** The defaults of etcd. */
     public static final KeepAlive DEFAULT =
             new KeepAlive(Duration.ofSeconds(5), Duration.ofHours(2), Duration.ofSeconds(20));
+
+    /**
+     * Returns the time after which a silent JDBC driver counts as gone, or zero. The driver pings every 20 s by itself.
+     */
+    Duration driverIdleMax() {
+        return interval.isZero()
+                ? interval
+                : Duration.ofSeconds(Math.max(30, interval.toSeconds())).plus(timeout);
+    }
 }

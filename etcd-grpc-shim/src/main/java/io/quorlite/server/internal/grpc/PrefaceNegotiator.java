@@ -60,6 +60,7 @@ final class PrefaceNegotiator implements InternalProtocolNegotiator.ProtocolNego
     private final Semaphore httpStreams;
     private final RequestPacer.Budget largeRequests;
     private final RequestMemory requestMemory;
+    private final KeepAlive keepAlive;
     private final @Nullable ConnectionSecurity security;
 
     PrefaceNegotiator(
@@ -68,7 +69,9 @@ final class PrefaceNegotiator implements InternalProtocolNegotiator.ProtocolNego
             DedicatedLoops dedicated,
             Semaphore httpStreams,
             RequestPacer.Budget largeRequests,
-            RequestMemory requestMemory) {
+            RequestMemory requestMemory,
+            KeepAlive keepAlive) {
+        this.keepAlive = keepAlive;
         this.requestMemory = requestMemory;
         this.httpStreams = httpStreams;
         this.largeRequests = largeRequests;
@@ -155,7 +158,8 @@ final class PrefaceNegotiator implements InternalProtocolNegotiator.ProtocolNego
                 if (first.readableBytes() >= FRAMES.length) {
                     first.skipBytes(FRAMES.length);
                     moving = true;
-                    Runnable serve = () -> handOver(ctx, Protocol.GRPC, http::addFramesAfter);
+                    Runnable serve = () -> handOver(
+                            ctx, Protocol.GRPC, after -> http.addFramesAfter(after, keepAlive.driverIdleMax()));
                     if (listener.protocols().contains(Protocol.GRPC)) {
                         dedicated.adopt(ctx.channel(), serve);
                     } else {

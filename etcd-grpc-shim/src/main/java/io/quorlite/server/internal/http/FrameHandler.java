@@ -38,11 +38,6 @@ final class FrameHandler extends ChannelDuplexHandler {
     /** How long a stopping server waits for the open call to send its status. */
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
-    /**
-     * The time without any frame after which the driver's host counts as gone. As in etcd, it outlasts a paused client.
-     */
-    static final int IDLE_SECONDS = 2 * 3_600;
-
     private final HttpServerContext shared;
     private final ClientConnection connection;
     private @Nullable HttpCall call;

@@ -9,6 +9,8 @@ import io.grpc.netty.shaded.io.netty.handler.timeout.IdleStateHandler;
 import io.quorlite.server.internal.flow.PipelineLimit;
 import io.quorlite.server.internal.flow.ResponseMemoryLimiter;
 import io.quorlite.server.internal.metrics.CallCounts;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The state that all HTTP connections of a server share.
@@ -60,12 +62,16 @@ public record HttpServerContext(
                 .addAfter(ctx.name(), null, codec(headers));
     }
 
-    /** Adds the handlers of the JDBC driver's frames to the pipeline after {@code ctx}. */
-    public void addFramesAfter(ChannelHandlerContext ctx) {
+    /**
+     * Adds the handlers of the JDBC driver's frames to the pipeline after {@code ctx}.
+     *
+     * @param idle the time without any frame after which the connection closes; zero for never
+     */
+    public void addFramesAfter(ChannelHandlerContext ctx, Duration idle) {
         ctx.pipeline()
                 .addAfter(ctx.name(), null, new FrameHandler(this, ctx.channel()))
                 .addAfter(ctx.name(), null, FrameHandler.decoder())
-                .addAfter(ctx.name(), null, new IdleStateHandler(FrameHandler.IDLE_SECONDS, 0, 0));
+                .addAfter(ctx.name(), null, new IdleStateHandler(idle.toMillis(), 0, 0, TimeUnit.MILLISECONDS));
     }
 
     static HttpServerCodec codec(HeaderMemory memory) {

@@ -66,7 +66,8 @@ public final class ServedService implements AutoCloseable {
                         dedicated,
                         new Semaphore(100),
                         new RequestPacer.Budget(),
-                        RequestMemory.of(1L << 30, 1L << 30, 0, new ReachedLimits(System::nanoTime))))
+                        RequestMemory.of(1L << 30, 1L << 30, 0, new ReachedLimits(System::nanoTime)),
+                        KeepAlive.DEFAULT))
                 .directExecutor()
                 .addService(served)
                 .build()

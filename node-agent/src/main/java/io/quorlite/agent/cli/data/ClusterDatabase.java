@@ -102,7 +102,6 @@ public final class ClusterDatabase implements Database {
                             (names.isEmpty() ? "" : "Existing databases: " + String.join(", ", names) + "\n")
                                     + "To create it: ",
                             Step.of("sql", "--create " + SqlCommand.openArguments(command, name)),
-                            command.global.dataDirOption(),
                             name.equals("token")
                                     ? Advice.of("\nTo manage tokens: ", Step.of("sql token", "--help"))
                                     : ""));

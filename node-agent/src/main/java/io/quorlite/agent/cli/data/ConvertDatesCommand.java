@@ -119,10 +119,7 @@ final class ConvertDatesCommand extends AgentCommand {
         } catch (SQLException e) {
             throw Condition.DATE_CLASS.sqlState().equals(e.getSQLState())
                     ? new AgentException(
-                            ErrorKind.VERSION_SKEW,
-                            "NOT_FINALIZED",
-                            new Advice(String.valueOf(e.getMessage()), List.of(Step.of("upgrade finalize"))),
-                            "")
+                            ErrorKind.VERSION_SKEW, "NOT_FINALIZED", Advice.stored(String.valueOf(e.getMessage())), "")
                     : SqlErrors.of(e);
         } finally {
             lines.endLine();

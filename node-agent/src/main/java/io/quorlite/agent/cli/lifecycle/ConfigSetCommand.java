@@ -6,7 +6,6 @@ import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.node.ExitCode;
 import io.quorlite.agent.node.lifecycle.SettingsChange;
 import io.quorlite.common.internal.Advice;
-import io.quorlite.common.internal.Step;
 import io.quorlite.node.internal.host.config.ConfigFiles;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.host.config.SettingKey;
@@ -84,11 +83,7 @@ public final class ConfigSetCommand extends AgentCommand {
             printResult("ConfigurationChange", new Result(dropIn.toString(), settings));
         } else if (global.output != OutputForm.QUIET) {
             settings.forEach(setting -> out().println(String.format(
-                    Locale.ROOT,
-                    "%s = %s: %s",
-                    setting.key(),
-                    setting.value(),
-                    hint(new Advice(setting.state(), List.of(Step.of("restart").in(folder().root())))))));
+                    Locale.ROOT, "%s = %s: %s", setting.key(), setting.value(), hint(Advice.stored(setting.state())))));
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.quorlite.agent.cli.lifecycle;
 
+import io.quorlite.common.internal.Advice;
 import io.quorlite.node.internal.cluster.token.JoinToken;
 import io.quorlite.node.internal.cluster.token.MalformedTokenException;
 import io.quorlite.node.internal.support.error.AgentException;
@@ -20,7 +21,8 @@ public final class TokenText {
         try {
             return JoinToken.parse(text.replaceAll(PASTE_ARTIFACTS, ""));
         } catch (MalformedTokenException e) {
-            throw new AgentException(ErrorKind.TOKEN, "TOKEN_MALFORMED", String.valueOf(e.getMessage()), "");
+            throw new AgentException(
+                    ErrorKind.TOKEN, "TOKEN_MALFORMED", Advice.stored(String.valueOf(e.getMessage())), "");
         }
     }
 }

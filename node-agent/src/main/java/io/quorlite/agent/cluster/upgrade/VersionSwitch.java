@@ -108,9 +108,12 @@ final class VersionSwitch {
         throw new AgentException(
                 reason.exitCode(),
                 TAKEN_BACK,
-                "The node " + served + " with version " + change.from().version() + ", because the switch to version "
-                        + change.to().version() + " failed. " + reason.message(),
-                reason.hint());
+                Advice.of(
+                        "The node " + served + " with version " + change.from().version()
+                                + ", because the switch to version "
+                                + change.to().version() + " failed. ",
+                        Advice.stored(reason.message())),
+                Advice.stored(reason.hint()));
     }
 
     private void startOnCopy(UpgradeState change, AgentException error) throws IOException, InterruptedException {
@@ -131,9 +134,12 @@ final class VersionSwitch {
         return new AgentException(
                 last.kind(),
                 NODE_DOWN,
-                "The node is down: neither version could be started.\nVersion "
-                        + change.to().version() + ": " + first.message() + "\nVersion "
-                        + change.from().version() + ": " + last.getMessage(),
+                Advice.of(
+                        "The node is down: neither version could be started.\nVersion "
+                                + change.to().version() + ": ",
+                        Advice.stored(first.message()),
+                        "\nVersion " + change.from().version() + ": ",
+                        last),
                 Advice.of(
                         "The other nodes have the data, so replace this node: ",
                         Step.on("another node", "remove-node", "NAME"),

@@ -41,7 +41,7 @@ final class CsvRows {
     private final boolean ascii;
     private final boolean trim;
     private final Cells cells = new Cells();
-    private final Scanner records = new Scanner(new Source()).useDelimiter(RECORD_SEPARATOR);
+    private final Scanner records = new Scanner(new Source()).useDelimiter("(?<=" + RECORD_SEPARATOR + ")");
     private @Nullable Iterator<CsvRow> rows;
     private long line; // the line at which the parser starts, or that of the next ASCII row
 
@@ -89,7 +89,7 @@ final class CsvRows {
                 line += count;
                 return row;
             } catch (CsvParseException e) {
-                if (text.chars().filter(c -> c == '"').count() % 2 == 0) {
+                if (!isUnclosed(text)) {
                     line += count;
                     return new CsvRow(line - count, List.of(text.strip()), false);
                 }
@@ -103,6 +103,15 @@ final class CsvRows {
         return null;
     }
 
+    /** Returns whether only a closing quote is missing. */
+    private boolean isUnclosed(String malformed) {
+        try {
+            return parser(new StringReader(malformed + '"')).next() != null;
+        } catch (CsvParseException e) {
+            return false;
+        }
+    }
+
     /**
      * Returns the next row, or null at the end.
      *
@@ -111,7 +120,7 @@ final class CsvRows {
     @Nullable CsvRow next() throws IOException {
         try {
             if (ascii) {
-                return records.hasNext() ? asciiRow(records.next()) : null;
+                return records.hasNext() ? asciiRow(records.next().replace(RECORD_SEPARATOR, "")) : null;
             }
             rows = rows == null ? parser(new Source()) : rows;
             return rows.hasNext() ? rows.next() : null;
@@ -152,12 +161,15 @@ final class CsvRows {
     }
 
     private AgentException malformed(CsvParseException failure) {
-        // The parser counts lines from its own start, so its position is dropped.
+        // The parser counts lines from its own start, and words its limit for programmers.
+        String problem = String.valueOf(failure.getMessage())
+                .replaceFirst(" \\(record.*", "")
+                .replaceFirst(
+                        "(?s)The maximum buffer size.*", "a cell is longer than " + CELL_CHARS_MAX + " characters");
         return new AgentException(
                 ErrorKind.USAGE,
                 "CSV",
-                "line " + cells.start + " of the CSV file: "
-                        + String.valueOf(failure.getMessage()).replaceFirst(" \\(record.*", ""),
+                "line " + cells.start + " of the CSV file: " + problem,
                 "Check the quotes (\"). To include a quote in a quoted cell, write it twice.");
     }
 

@@ -116,4 +116,16 @@ class SuggestedCommandsTest {
         options.dataDirectory = Path.of("/d");
         return SuggestedCommands.worded(Advice.of(parts), options, false);
     }
+
+    @Test
+    void adaptsTheStepsThatThePreviousReleaseSendsAsText() {
+        System.setProperty(NAME, "quorlite");
+        String hint =
+                "[on n2] node-agent reset; node-agent reset --yes --data-dir '/a b'. Or node-agent start --data-dir /x. Or: node-agent recover salvage --yes";
+        assertThat(named(new ErrorReply("Error", "X", 5, "To wipe it: node-agent reset", hint, null)
+                        .toException()
+                        .text()))
+                .isEqualTo(
+                        "To wipe it: quorlite reset --data-dir /d\n[on n2] quorlite reset; quorlite reset --yes --data-dir '/a b'. Or quorlite start --data-dir /x. Or: quorlite recover salvage --data-dir /d --yes");
+    }
 }

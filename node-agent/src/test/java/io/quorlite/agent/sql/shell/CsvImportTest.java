@@ -213,6 +213,7 @@ class CsvImportTest {
                 "-csv -v -skip 1         | First,Second/1,2",
                 "--csv --skip 1          | b,a/2,1",
                 "--skip 1                | a,b/1,2",
+                "--skip 1                | \"Q1\" for 5\" pipes/a,b/1,2",
                 "--skip 1                | \"Q1\" sales, net/a;b/1;2",
                 "--colsep :              | a:b/1:2",
                 "--colsep \\t            | a\tb/1\t2",

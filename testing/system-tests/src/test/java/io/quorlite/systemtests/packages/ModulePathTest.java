@@ -53,6 +53,11 @@ class ModulePathTest {
                         "io.quorlite.spring (automatic)",
                         "io.quorlite.testkit");
         assertThat(modules)
+                .filteredOn(module -> !module.isAutomatic() && !module.isOpen())
+                .as("closed to Gson's reflection")
+                .map(module -> module.name())
+                .containsExactly("io.quorlite.remote");
+        assertThat(modules)
                 .filteredOn(module -> !module.isAutomatic())
                 .allSatisfy(module -> assertThat(module.exports())
                         .filteredOn(export -> !export.isQualified())

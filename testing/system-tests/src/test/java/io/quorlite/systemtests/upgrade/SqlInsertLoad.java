@@ -41,7 +41,7 @@ final class SqlInsertLoad implements AutoCloseable {
     private static final String OUTCOME_UNKNOWN = "08007";
 
     private final List<AgentNode> nodes;
-    private final FormerDriver driver;
+    private final FormerDriver driver; // applications are upgraded after the nodes
     private final Set<Integer> acknowledged = ConcurrentHashMap.newKeySet();
     private final Set<Integer> unknown = ConcurrentHashMap.newKeySet();
     private final CountDownLatch stopped = new CountDownLatch(1);
@@ -49,7 +49,6 @@ final class SqlInsertLoad implements AutoCloseable {
     private volatile @Nullable Exception failure;
 
     /** Starts the load on {@code nodes}. The table must exist. */
-    /** The driver is that of an earlier release, because applications are upgraded after the nodes. */
     SqlInsertLoad(List<AgentNode> nodes, FormerBuild release) throws IOException {
         this.driver = new FormerDriver(release);
         this.nodes = nodes;

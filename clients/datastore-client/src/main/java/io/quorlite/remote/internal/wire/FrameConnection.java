@@ -43,6 +43,8 @@ public final class FrameConnection implements AutoCloseable {
      */
     private static final int POLL_READS_MAX = 64;
 
+    private static final int FRAME_BYTES_MAX = 4 << 20;
+
     private static final byte[] PREFACE = Frames.PREFACE.getBytes(StandardCharsets.US_ASCII);
 
     private final ClientSocket socket;
@@ -178,6 +180,8 @@ public final class FrameConnection implements AutoCloseable {
                 out.write(frames);
             } catch (IOException e) {
                 fail(e);
+            } catch (RuntimeException | Error e) { // for example, out of memory; a part of a frame may be queued
+                close(new GrpcStatus(Code.INTERNAL, "cannot send the request: " + e));
             }
             return true;
         } finally {
@@ -296,6 +300,9 @@ public final class FrameConnection implements AutoCloseable {
                 received = true;
                 idleSeconds = 0;
                 if (incoming == header && !header.hasRemaining()) {
+                    if (Integer.compareUnsigned(header.getInt(1), FRAME_BYTES_MAX) > 0) {
+                        throw new IOException("the server sent a frame of more than " + FRAME_BYTES_MAX + " bytes");
+                    }
                     incoming = ByteBuffer.allocate(header.getInt(1));
                 }
                 if (!incoming.hasRemaining()) {

@@ -80,11 +80,13 @@ class FrameConnectionTest implements ResponseListener {
     /** The server reads nothing until the client has queued more than the socket's buffers hold. */
     @Test
     void sendsWithoutBlockingAndReassemblesFrames() throws Exception {
-        byte[] message = new byte[20 << 20];
+        byte[] message = new byte[4 << 20];
         new Random(1).nextBytes(message);
         try (ServerSocket server = listen();
                 FrameConnection connection = call(server)) {
-            connection.send(Frames.frame(Frames.MESSAGE, message));
+            for (int i = 0; i < 5; i++) {
+                connection.send(Frames.frame(Frames.MESSAGE, message));
+            }
             var unused = CompletableFuture.runAsync(() -> {
                 try (Socket echo = accepted.join()) {
                     echo.getInputStream().skipNBytes(Frames.PREFACE.length());
@@ -95,6 +97,17 @@ class FrameConnectionTest implements ResponseListener {
             });
             connection.await(response, Long.MAX_VALUE);
             assertThat(ByteBuffer.wrap(response.get())).isEqualTo(ByteBuffer.wrap(message));
+        }
+    }
+
+    @Test
+    void closesConnectionAfterAnOversizedFrame() throws Exception {
+        try (ServerSocket server = listen();
+                FrameConnection connection = call(server);
+                Socket socket = accepted.get()) {
+            socket.getOutputStream().write(new byte[] {Frames.MESSAGE, 127, 0, 0, 0});
+            connection.await(closed, Long.MAX_VALUE);
+            assertThat(closed.get().text()).contains("a frame of more than");
         }
     }
 

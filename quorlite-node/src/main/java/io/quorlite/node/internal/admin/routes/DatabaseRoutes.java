@@ -1,5 +1,6 @@
 package io.quorlite.node.internal.admin.routes;
 
+import io.quorlite.common.internal.Advice;
 import io.quorlite.datastore.Databases.Export;
 import io.quorlite.datastore.DatastoreException;
 import io.quorlite.datastore.internal.MemberDatabases;
@@ -8,6 +9,7 @@ import io.quorlite.node.internal.admin.server.AdminRequest;
 import io.quorlite.node.internal.admin.server.Routes;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ErrorKind;
+import io.quorlite.node.internal.support.error.ErrorTranslator;
 import io.quorlite.node.internal.support.records.DatastoreWaits;
 import java.io.IOException;
 import java.util.List;
@@ -72,7 +74,7 @@ public final class DatabaseRoutes {
         try {
             return AdminReply.file(databases.openFile(name, request.flag(STALE) ? Export.STALE : Export.WHOLE));
         } catch (DatastoreException e) {
-            String message = "Cannot export database " + name + ": " + e.getMessage();
+            Advice message = Advice.of("Cannot export database " + name + ": ", ErrorTranslator.advice(e));
             throw switch (e.kind()) {
                 case KEY_NOT_FOUND -> missing(databases, name);
                 case OVERLOADED -> new AgentException(ErrorKind.CONFLICT, "EXPORT_UNDER_WAY", message, "");

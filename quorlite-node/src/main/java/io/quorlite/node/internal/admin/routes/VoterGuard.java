@@ -27,11 +27,7 @@ record VoterGuard(MemberStore store) {
         Optional<String> refusal =
                 DatastoreWaits.awaitResult(store.memberOrders().refusal(action, target.id()), "checking the quorum");
         if (refusal.isPresent()) {
-            throw new AgentException(
-                    ErrorKind.REFUSED_UNSAFE,
-                    "QUORUM",
-                    new Advice(refusal.get(), QuorumGuard.steps(target.name())),
-                    "");
+            throw new AgentException(ErrorKind.REFUSED_UNSAFE, "QUORUM", Advice.stored(refusal.get()), "");
         }
     }
 }

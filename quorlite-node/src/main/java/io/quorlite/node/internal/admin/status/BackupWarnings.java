@@ -47,14 +47,15 @@ final class BackupWarnings {
                     .filter(Objects::nonNull)
                     .forEach(warnings::add);
             if (backup.fork() != null) {
-                warnings.add(new Warning(Warning.CONTINUOUS_FORK, stored(backup.fork())));
+                warnings.add(new Warning(Warning.CONTINUOUS_FORK, Advice.stored(backup.fork())));
             }
             for (ContinuousStatus.NodeProblem one :
                     Objects.requireNonNullElse(backup.nodeProblems(), List.<ContinuousStatus.NodeProblem>of())) {
                 if (!one.problem().equals(backup.failure())) {
                     warnings.add(new Warning(
                             "W-CONTINUOUS-NODE",
-                            stored(one.node() + " is not ready for the continuous backup: " + one.problem() + ".")));
+                            Advice.stored(
+                                    one.node() + " is not ready for the continuous backup: " + one.problem() + ".")));
                 }
             }
         }
@@ -68,7 +69,7 @@ final class BackupWarnings {
                     DRILL,
                     Advice.of(
                             "the restore drill failed on " + drill.node() + ": ",
-                            stored(drill.failure()),
+                            Advice.stored(drill.failure()),
                             ". To repeat it: ",
                             Step.of("backup drill")));
         }
@@ -91,7 +92,7 @@ final class BackupWarnings {
         if (backup.failure() != null) {
             return new Warning(
                     "W-CONTINUOUS-FAILED",
-                    stored("the continuous backup failed on " + backup.node() + ": " + backup.failure() + "."));
+                    Advice.stored("the continuous backup failed on " + backup.node() + ": " + backup.failure() + "."));
         }
         if (backup.pendingSeconds() >= PENDING_SECONDS_MAX) {
             return new Warning(
@@ -112,11 +113,5 @@ final class BackupWarnings {
     private static String newest(BackupStatus backup) {
         String age = backup.age();
         return age == null ? "No automatic backup has succeeded yet." : "The latest backup is " + age + " old.";
-    }
-
-    /** Returns a problem that a system record holds as text, with the commands that such problems suggest. */
-    private static Advice stored(String problem) {
-        return new Advice(
-                problem, List.of(Step.of("restore"), Step.of("config set"), Step.of("backup list"), Step.of("status")));
     }
 }

@@ -23,13 +23,6 @@ import java.util.List;
  * log.
  */
 public final class ErrorTranslator {
-    /** The steps that the store's exceptions name. Those are API types, so they cannot carry steps. */
-    private static final List<Step> RECOVERIES = List.of(
-            Step.of("recover"),
-            Step.of("recover salvage"),
-            Step.of("recover force-single"),
-            Step.of("recover set-addresses"),
-            Step.of("status"));
 
     private ErrorTranslator() {}
 
@@ -70,11 +63,13 @@ public final class ErrorTranslator {
 
     /** Returns the text of {@link #describe} with the steps of all causes. */
     public static Advice advice(Throwable failure) {
-        List<Step> steps = new ArrayList<>(RECOVERIES);
+        // The store's exceptions are API types, so they show their steps only as text.
+        Advice described = Advice.stored(describe(failure));
+        List<Step> steps = new ArrayList<>(described.steps());
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             steps.addAll(Advice.of(cause).steps());
         }
-        return new Advice(describe(failure), steps);
+        return new Advice(described.text(), steps);
     }
 
     public static String describe(Throwable failure) {

@@ -213,6 +213,8 @@ final class Uploader {
         Own own = context.claim().require(state);
         Stored base = Objects.requireNonNull(store(
                 own, 0, out -> feed.writeBase(state.history(), context.timing().markWait(), out)));
+        // If the share was unmounted meanwhile, the object is a stray, and must not be recorded as the chain's base.
+        var unused = context.claim().require(state);
         log.info(
                 "base backup uploaded file={} revision={}",
                 own.timeline().location(base.link.name()),

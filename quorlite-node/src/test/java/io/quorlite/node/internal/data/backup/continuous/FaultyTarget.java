@@ -27,6 +27,7 @@ final class FaultyTarget implements BackupTarget {
     private final AtomicInteger listed = new AtomicInteger();
     private final AtomicInteger listings = new AtomicInteger();
     private volatile Fault fault = Fault.NONE;
+    volatile boolean baseBegun;
 
     FaultyTarget(BackupTarget real) {
         this.real = real;
@@ -82,6 +83,7 @@ final class FaultyTarget implements BackupTarget {
     @Override
     public void put(String name, Path file) throws IOException {
         uploads.incrementAndGet();
+        baseBegun |= name.contains("bases/");
         try {
             while (fault == Fault.HANGING) { // ended by the test, or by the interrupt of a stopping loop
                 Thread.sleep(5);

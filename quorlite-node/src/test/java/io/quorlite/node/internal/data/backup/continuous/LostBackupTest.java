@@ -13,14 +13,12 @@ import io.quorlite.node.internal.admin.api.ClusterStatus.Warning;
 import io.quorlite.node.internal.admin.status.MissingBackupWarnings;
 import io.quorlite.node.internal.data.backup.BackupSettings;
 import io.quorlite.node.internal.data.backup.ClusterSchedule;
-import io.quorlite.node.internal.data.backup.continuous.UploadState.Progress;
 import io.quorlite.node.internal.data.backup.targets.BackupTargets;
 import io.quorlite.node.internal.host.config.Configuration;
 import io.quorlite.node.internal.host.config.SettingKey;
-import io.quorlite.system.SystemRecord;
 import io.quorlite.system.SystemTxn;
-import io.quorlite.testing.Directories;
 import io.quorlite.testing.Full;
+import io.quorlite.testing.Polling;
 import io.quorlite.testing.RealTime;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -31,8 +29,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -101,21 +97,16 @@ class LostBackupTest {
     }
 
     @Test
-    void firstBaseBackupThatReachesOnlyTheMountPointBeginsNoBackupThere() throws Exception {
-        startAndUpload();
-        Path share = unmount();
-        Directories.copy(share.resolve("bases"), uploads.directory.resolve("bases"));
-        // The unmount came during the upload of the chain's first base backup, so the state records none.
-        Optional<SystemRecord> record = store.system().get(UploadState.RECORD);
-        UploadState state = Objects.requireNonNull(UploadState.of(record));
-        Progress before = Objects.requireNonNull(state.progress());
-        state.withChain(
-                        Objects.requireNonNull(state.knownLocation()),
-                        Progress.startingAfter(before.targetId(), 1, before.uploadedIndex(), null))
-                .commit(store.system(), record.orElseThrow().version())
-                .get();
+    void baseBackupThatReachesOnlyTheMountPointBeginsNoBackupThere() throws Exception {
+        uploads.start("n1", store, FaultyTarget.Fault.HANGING);
+        Polling.await("the upload of a base backup", () -> uploads.target("n1").baseBegun);
+        Files.move(uploads.directory, temp.resolve("share"));
+        Files.createDirectory(uploads.directory);
+        uploads.target("n1").set(FaultyTarget.Fault.NONE);
 
-        startAndAwaitLoss();
+        put(store, "after the loss", "1");
+        assertThat(uploads.awaitFailure(store)).contains(uploads.directory + " is gone");
+        assertThat(uploads.directory.resolve("continuous.json")).doesNotExist();
     }
 
     @Test
