@@ -241,6 +241,8 @@
         </executions>
       </plugin>
 
+      <!-- declared here so that it runs before Ant in the profile module-descriptor -->
+      <plugin><groupId>org.moditect</groupId><artifactId>moditect-maven-plugin</artifactId><version>1.3.0.Final</version></plugin>
       <!-- The launchers take every jar in lib, so the old versions of updated dependencies must go. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-antrun-plugin</artifactId>
@@ -395,7 +397,7 @@
       <build>
         <plugins>
           <plugin>
-            <groupId>org.moditect</groupId><artifactId>moditect-maven-plugin</artifactId><version>1.3.0.Final</version>
+            <groupId>org.moditect</groupId><artifactId>moditect-maven-plugin</artifactId>
             <executions>
               <execution>
                 <id>module-descriptor</id><phase>package</phase><goals><goal>add-module-info</goal></goals>
@@ -404,6 +406,18 @@
                   <failOnWarning>false</failOnWarning>
                   <jvmVersion>base</jvmVersion>
                   <module><moduleInfoFile>${project.basedir}/src/main/module/module-info.java</moduleInfoFile></module>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <!-- ModiTect leaves the jar readable only by its owner, and a service runs as another user. -->
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId><artifactId>maven-antrun-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>readable-jar</id><phase>package</phase><goals><goal>run</goal></goals>
+                <configuration>
+                  <target><chmod file="${project.build.directory}/${project.build.finalName}.jar" perm="a+r"/></target>
                 </configuration>
               </execution>
             </executions>

@@ -80,6 +80,11 @@ public final class TcpProxy implements AutoCloseable {
         return listener.getLocalPort();
     }
 
+    /** Closes all open connections. Their peers still receive the bytes that were forwarded. */
+    public void closeAll() {
+        open.forEach(this::close);
+    }
+
     /** Closes all open connections with a TCP reset. */
     public void resetAll() {
         for (Socket socket : open) {

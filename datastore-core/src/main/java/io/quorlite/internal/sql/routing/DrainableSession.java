@@ -3,7 +3,6 @@ package io.quorlite.internal.sql.routing;
 import io.quorlite.common.internal.ThreadTag;
 import io.quorlite.internal.sql.common.SqlFailure;
 import io.quorlite.internal.sql.common.WritePermit;
-import io.quorlite.jdbc.session.Condition;
 import io.quorlite.jdbc.session.Description;
 import io.quorlite.jdbc.session.Page;
 import io.quorlite.jdbc.session.Request;
@@ -125,8 +124,7 @@ final class DrainableSession implements Session, CallObserver {
             drain.enter();
         }
         if (redirects() && !session.hasConnectionState() && repeatable.getAsBoolean()) {
-            throw new SessionException(
-                    Condition.CONFLICT, SqlFailure.leaderChanged().getMessage());
+            throw SessionException.ofLeaderChange(SqlFailure.leaderChanged().getMessage());
         }
     }
 

@@ -42,8 +42,11 @@ record QuorumBarrier(AppliedBarriers barriers, SqlDatabase database) implements 
             throw SqlFailure.cancelled();
         } catch (ExecutionException e) {
             DatastoreException error = ExceptionMapper.of(e);
+            if (error.kind() == DatastoreException.Kind.LEADER_CHANGED) {
+                throw SqlFailure.leaderChanged();
+            }
             boolean temporary = switch (error.kind()) {
-                case LEADER_CHANGED, TIMEOUT, OVERLOADED -> true;
+                case TIMEOUT, OVERLOADED -> true;
                 default -> false;
             };
             throw new SqlFailure(

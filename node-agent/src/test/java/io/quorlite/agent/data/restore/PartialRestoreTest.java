@@ -502,7 +502,7 @@ class PartialRestoreTest {
         int exitCode =
                 CommandLines.execute(environment, parser -> parser.setOut(both).setErr(both), arguments);
         output = text.toString();
-        assertThat(ErrorKind.of(exitCode)).as(output).isEqualTo(expected);
+        assertThat(new ExitCode(exitCode)).as(output).isEqualTo(expected);
     }
 
     private JsonObject result() {

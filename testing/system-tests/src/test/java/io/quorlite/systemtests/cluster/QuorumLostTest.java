@@ -107,7 +107,8 @@ class QuorumLostTest {
         assertThat(asked.out())
                 .contains("Not compared: n1. Acknowledged writes that exist only on those nodes will be lost.")
                 .contains("n2 becomes the only member of a new cluster, with all ");
-        assertThat(asked.err()).contains("Nothing was changed.", "--i-accept-data-loss --data-dir " + n2.directory());
+        assertThat(asked.err())
+                .contains("Nothing was changed.", "--data-dir " + n2.directory() + " --i-accept-data-loss");
 
         CommandResult done =
                 n2.ok("recover", "force-single", "--position", position.toString(), "--i-accept-data-loss");

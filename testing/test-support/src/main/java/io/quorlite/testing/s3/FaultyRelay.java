@@ -86,7 +86,7 @@ public final class FaultyRelay implements AutoCloseable {
 
     /** Closes the open connections. */
     public void disconnect() {
-        proxy.resetAll();
+        proxy.closeAll();
     }
 
     /** Returns the bytes forwarded to the server. */

@@ -271,7 +271,7 @@ final class HostedSession {
         String cause = "the server closed the session, because the leader changed or the member is shutting down; ";
         return step instanceof Execute execute && RequestEffects.mayCommitInParts(execute.request(), inTransaction)
                 ? new SessionException(Condition.OUTCOME_UNKNOWN, cause + "a part of the request may be committed")
-                : new SessionException(Condition.CONFLICT, cause + "the transaction was rolled back, so retry it");
+                : SessionException.ofLeaderChange(cause + "the transaction was rolled back, so retry it");
     }
 
     private Session open() throws SessionException {

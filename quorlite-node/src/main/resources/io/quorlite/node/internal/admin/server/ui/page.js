@@ -207,7 +207,7 @@ function showActivity(activity) {
       const time = element("time", "", utc(event.at));
       time.dateTime = event.at;
       const colour = { lost: "bad", trouble: "bad", back: "good", mended: "good" }[event.kind] || "";
-      item.append(time, message("span", colour, event.text));
+      item.append(time, message("span", colour, event.text, newest?.status.warnings.flatMap(warning => warning.steps ?? [])));
       return item;
     }));
   }
@@ -227,7 +227,7 @@ function showAll(failure) {
   if (failure) {
     say("No response", "bad", "✖");
     const text = failure.told ? failure.message : "The server at this address is not responding";
-    advise(text.replace(/\.?$/, ".") + " This page retries automatically.", "bad");
+    advise(text.replace(/\.?$/, ".") + " This page retries automatically.", "bad", failure.steps);
   } else if (newest) {
     showVerdict(newest.status);
   }
@@ -239,7 +239,7 @@ async function ask(path) {
   const key = location.hash.slice(1); // the access key in the URL that node-agent ui prints; otherwise empty
   const reply = await fetch(path, { headers: key ? { Authorization: "Bearer " + key } : {}, signal: AbortSignal.timeout(10_000) });
   const answer = await reply.json();
-  if (!reply.ok) throw Object.assign(new Error([answer.message, answer.hint].filter(Boolean).join(" ")), { told: true });
+  if (!reply.ok) throw Object.assign(new Error([answer.message, answer.hint].filter(Boolean).join(" ")), { told: true, steps: answer.steps });
   return answer;
 }
 

@@ -247,7 +247,7 @@ class RecoveryTest {
         assertThat(failure)
                 .hasMessageStartingWith(problem)
                 .hasMessageEndingWith("The last point that can be reached is revision 2 at 2027-01-05 14:01:00 UTC.");
-        assertThat(failure.hint()).isEqualTo("To restore that point, use --to-time \"2027-01-05 14:01:00 UTC\".");
+        assertThat(failure.hint()).hasToString("To restore that point, use --to-time \"2027-01-05 14:01:00 UTC\".");
         assertThat(failure.kind()).isEqualTo(ErrorKind.CORRUPTION);
     }
 
