@@ -49,6 +49,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The member's clock stands still, so a write rate never recovers and its waits are exact. */
 @Timeout(120)
 @RealTime
+@Full
 class PrefixQuotasTest {
     private static final long STORAGE_BYTES = 1 << 20;
 
@@ -332,7 +333,6 @@ class PrefixQuotasTest {
     }
 
     @Test
-    @Full
     void usageAndQuotasAreRightAfterASnapshotARestartAndBothKindsOfRestore() throws Exception {
         Path backup = temp.resolve("backup.db");
         try (LoopbackCluster cluster = new LoopbackCluster(

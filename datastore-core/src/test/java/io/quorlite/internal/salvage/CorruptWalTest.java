@@ -22,6 +22,7 @@ import io.quorlite.system.SystemRecord;
 import io.quorlite.system.SystemTxn;
 import io.quorlite.testing.Directories;
 import io.quorlite.testing.FileDamage;
+import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
 import io.quorlite.testing.SafetyVerdict;
 import java.io.IOException;
@@ -44,6 +45,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A single node whose WALs have the only copy of some keys and rows, and one corrupt value among them. */
 @RealTime
 @SafetyVerdict
+@Full
 class CorruptWalTest {
     private static final Bytes CORRUPT = Bytes.utf8("corrupt");
     private static final List<Bytes> LATER =

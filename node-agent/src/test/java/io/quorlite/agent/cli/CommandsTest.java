@@ -17,6 +17,7 @@ import io.quorlite.node.internal.runtime.JoinTicket;
 import io.quorlite.node.internal.setup.NodeSetup;
 import io.quorlite.node.internal.setup.StagingFolders;
 import io.quorlite.replication.PeerAddress;
+import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -41,6 +42,7 @@ import picocli.CommandLine;
 
 /** Tests the output and exit codes of commands when no node is running. */
 @RealTime
+@Full
 class CommandsTest {
     private static final String NO_PIN = "0000000000000000000000000000000000000000000000000000000000000000";
 

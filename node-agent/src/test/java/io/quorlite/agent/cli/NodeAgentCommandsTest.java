@@ -3,6 +3,7 @@ package io.quorlite.agent.cli;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorlite.testing.Full;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +15,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
+@Full
 class NodeAgentCommandsTest {
     private static final Pattern STEP = Pattern.compile("Step\\.(?:of\\(|on\\([^,]+,)\\s*\"([^\"]+)\"");
 

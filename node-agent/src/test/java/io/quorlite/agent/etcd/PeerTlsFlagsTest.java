@@ -10,6 +10,7 @@ import io.quorlite.agent.etcd.peer.PeerRoutes;
 import io.quorlite.agent.etcd.peer.PeerServer;
 import io.quorlite.replication.PeerAddress;
 import io.quorlite.testing.FreePorts;
+import io.quorlite.testing.Full;
 import io.quorlite.testing.JdkSensitive;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -36,6 +37,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Connects two peer ports that are configured with etcd's flags. The client ports use the same TLS code. */
 @JdkSensitive
+@Full
 class PeerTlsFlagsTest {
     private final List<PeerServer> servers = new ArrayList<>();
     private CertificateFiles ca;

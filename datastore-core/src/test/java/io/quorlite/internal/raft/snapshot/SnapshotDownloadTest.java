@@ -12,6 +12,7 @@ import io.quorlite.internal.raft.transport.AddressBook;
 import io.quorlite.internal.raft.transport.PeerTransport;
 import io.quorlite.internal.raft.transport.PeerTransportConfig;
 import io.quorlite.replication.Member;
+import io.quorlite.testing.Full;
 import io.quorlite.testing.Polling;
 import io.quorlite.testing.RealTime;
 import java.io.IOException;
@@ -40,6 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests a download from a real {@link SnapshotSender}, whose replica has fixed bytes. */
 @Timeout(120)
 @RealTime
+@Full
 class SnapshotDownloadTest {
     private static final int LENGTH = (8 << 20) + 1234;
     private static final int HOLD_AT = 4 << 20;

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.jdbc.session.SessionException;
+import io.quorlite.testing.Full;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests two SQL databases with a shared quota of 4 MiB. */
 @Timeout(120)
+@Full
 class SqlQuotaTest {
     private static final long MIB = 1 << 20;
     private static final String MANY = "INSERT INTO t(b) WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n"

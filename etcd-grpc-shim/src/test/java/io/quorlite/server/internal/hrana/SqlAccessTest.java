@@ -15,6 +15,7 @@ import io.quorlite.internal.support.Sha256;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.server.internal.access.CallerRole;
 import io.quorlite.system.SystemTxn;
+import io.quorlite.testing.Full;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -31,6 +32,7 @@ import org.bouncycastle.crypto.generators.OpenBSDBCrypt;
 import org.junit.jupiter.api.Test;
 
 /** Tests tokens and per-database permissions, over Hrana and JDBC. */
+@Full
 class SqlAccessTest extends HranaFixture {
     private static final Bytes APP = Bytes.utf8("/quorlite/sql/app");
 

@@ -37,6 +37,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(120)
+@Full
 class BackupPruneCommandTest {
     private static final DownloadedBackup.Listener NO_PROGRESS = new DownloadedBackup.Listener() {
         @Override
@@ -202,7 +203,6 @@ class BackupPruneCommandTest {
     }
 
     @Test
-    @Full
     void deletesABackupWithoutALineageOnlyIfForced() throws Exception {
         Path backups = Files.createDirectory(folder.resolve("backups"));
         try (LoopbackCluster cluster = new LoopbackCluster(

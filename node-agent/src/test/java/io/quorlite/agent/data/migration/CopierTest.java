@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests copying keys between two stores over the etcd API. */
 @Timeout(60)
+@Full
 class CopierTest {
     private static final LongConsumer SILENT = keys -> {};
 
@@ -136,7 +137,6 @@ class CopierTest {
 
     @Test
     @RealTime
-    @Full
     void keepsShortLeasesAliveUntilTheCopyEnds() {
         long lease = from.store().grantLease(77, 1000).join().id();
         from.put(Bytes.utf8("a"), Bytes.EMPTY, lease);

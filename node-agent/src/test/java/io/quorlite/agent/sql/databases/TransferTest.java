@@ -46,6 +46,7 @@ import org.sqlite.Function;
 
 /** Tests importing SQLite files, with all kinds of schema objects, into a replicated database. */
 @Timeout(120)
+@Full
 class TransferTest {
     private static final String SHOP = """
         CREATE TABLE customer(id INTEGER PRIMARY KEY AUTOINCREMENT, name TEXT NOT NULL, born REAL, boss REFERENCES customer(id));
@@ -213,7 +214,6 @@ class TransferTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16"})
-    @Full
     void importsAllSchemaObjectsAndRows(String encoding) throws Exception {
         write("PRAGMA encoding = '" + encoding + "';\n" + SHOP);
         importFile();
@@ -289,7 +289,6 @@ class TransferTest {
         }
     }
 
-    @Full
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -451,7 +450,6 @@ class TransferTest {
     }
 
     @Test
-    @Full
     @RealTime
     void restartsUploadThroughFollowerAfterLeaderChange() throws Exception {
         write(RENTALS + "INSERT INTO staff VALUES (2, 1, randomblob(3000000))");
@@ -557,7 +555,6 @@ class TransferTest {
     }
 
     @Test
-    @Full
     void rejectsValueThatNoClientCouldRead() throws Exception {
         write("CREATE TABLE a(x);\nINSERT INTO a VALUES (zeroblob(67108865))");
         assertThatThrownBy(this::importFile)
@@ -567,7 +564,6 @@ class TransferTest {
     /** Most applications use no WAL, so they leave no side file between transactions. */
     @ParameterizedTest
     @ValueSource(strings = {"DELETE", "WAL"})
-    @Full
     void importsStableViewWithoutBlockingConcurrentWriters(String journal) throws Exception {
         String rows =
                 "WITH RECURSIVE n(i) AS (VALUES (1) UNION ALL SELECT i + 1 FROM n WHERE i < 10000) SELECT 1, zeroblob(1000) FROM n";
@@ -590,7 +586,6 @@ class TransferTest {
     }
 
     @Test
-    @Full
     void rejectsLockedFileInsteadOfImportingItAsEmpty() throws Exception {
         write("CREATE TABLE a(x)");
         try (Connection program = DriverManager.getConnection("jdbc:sqlite:" + file);
@@ -721,7 +716,6 @@ class TransferTest {
     }
 
     @Test
-    @Full
     @RealTime
     void reportsRebuiltIndexThroughFollowerAndReplicatesIt() throws Exception {
         writeStale("CREATE TABLE t(a);\nCREATE INDEX i ON t(upper(a));\nINSERT INTO t VALUES ('a')", "upper", "lower");

@@ -53,6 +53,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @RealTime
+@Full
 class JoinExchangeTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final Gson GSON = new GsonBuilder()
@@ -250,7 +251,6 @@ class JoinExchangeTest {
     }
 
     @Test
-    @Full
     void eventuallyJoinsWhereverConnectionBreaks() throws Exception {
         Server server = serve(cluster.security.tls(), 0);
         try (BreakingLink link = new BreakingLink(server.port(), 700)) {
@@ -277,7 +277,6 @@ class JoinExchangeTest {
     }
 
     @Test
-    @Full
     void reportsUnknownOutcomeIfAllResponsesAreLost() throws Exception {
         Server server = serve(cluster.security.tls(), Integer.MAX_VALUE);
         JoinToken token = tokenFor(server.address());

@@ -9,6 +9,7 @@ import io.quorlite.replication.Member;
 import io.quorlite.replication.MemberProgress;
 import io.quorlite.replication.PeerAddress;
 import io.quorlite.system.SystemTxn;
+import io.quorlite.testing.Full;
 import io.quorlite.tls.CertificateCheck;
 import java.nio.file.Path;
 import java.security.KeyPair;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Full
 class CaRotationTest {
     @TempDir
     Path folder;

@@ -35,6 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(120)
 @RealTime
+@Full
 class TracesTest {
     private static final String TRACE = "0af7651916cd43dd8448eb211c80319c";
     private static final String PARENT = "b7ad6b7169203331";
@@ -137,7 +138,6 @@ class TracesTest {
     }
 
     @Test
-    @Full
     void countsRejectedSpansAsDropped() throws Exception {
         try (MockCollector collector = new MockCollector()) {
             Traces traces = Traces.start(collector.address(), 1_000_000, ORIGIN);
@@ -171,7 +171,6 @@ class TracesTest {
 
     /** The collector accepts connections but never responds. */
     @Test
-    @Full
     void unresponsiveCollectorDoesNotBlockCalls() throws Exception {
         try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             Traces traces = Traces.start(URI.create("http://127.0.0.1:" + silent.getLocalPort()), 1_000_000, ORIGIN);
