@@ -9,6 +9,7 @@ import io.quorlite.internal.storage.sqlite.SqliteDatabase;
 import io.quorlite.jdbc.session.Condition;
 import io.quorlite.jdbc.session.Request;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -137,13 +138,18 @@ public final class DatabaseDates {
         }
     }
 
-    /** Returns the form that a database has recorded. */
+    /** Returns the form that a database has recorded. Unlike {@link #QUERY}, it does not scan the schema. */
     public static Form read(Connection connection) throws SQLException {
-        try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery(QUERY)) {
-            row.next();
-            return Form.valueOf(row.getString(1).toUpperCase(Locale.ROOT));
+        for (Form form : List.of(Form.EXPLICIT, Form.UTC)) {
+            try (PreparedStatement columns =
+                            connection.prepareStatement("PRAGMA main.table_info(" + form.table() + ")");
+                    ResultSet column = columns.executeQuery()) {
+                if (column.next()) {
+                    return form;
+                }
+            }
         }
+        return Form.NONE;
     }
 
     void schemaChanged() {

@@ -228,7 +228,7 @@ final class PreparedStatements {
      * @throws SqlFailure if their number differs from the statement's parameter count, or if SQLite would round one
      */
     List<SqlValue> bindable(StatementTraits traits, List<SqlValue> values) throws SqlFailure {
-        int wanted = traits.runsWhenPrepared() ? 0 : parameters(traits.sql());
+        int wanted = traits.runsWhenPrepared() || traits.hasLiteralRows() ? 0 : parameters(traits.sql());
         if (wanted != values.size()) {
             throw SqlFailure.ofStatement(
                     SQLiteErrorCode.SQLITE_RANGE.code,

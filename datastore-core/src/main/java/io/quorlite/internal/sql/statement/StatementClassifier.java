@@ -7,8 +7,10 @@ import io.quorlite.internal.sql.function.TimeFunction;
 import io.quorlite.internal.sql.statement.StatementTraits.Effect;
 import io.quorlite.internal.sql.statement.StatementTraits.Role;
 import io.quorlite.internal.sql.statement.StatementTraits.Rowid;
+import io.quorlite.jdbc.session.internal.ConstantInsert;
 import io.quorlite.jdbc.session.internal.SqlText;
 import io.quorlite.jdbc.session.internal.SqlTokens;
+import java.lang.ref.WeakReference;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -19,6 +21,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Determines the traits of statements, and rejects those that would reach beyond the database. Results are cached by
@@ -63,6 +66,8 @@ final class StatementClassifier {
         }
     };
 
+    private WeakReference<StatementTraits> lastLong = new WeakReference<>(null);
+
     StatementClassifier(Connection connection) {
         this.connection = connection;
         this.repeatedArguments = new RepeatedArguments(connection);
@@ -72,6 +77,7 @@ final class StatementClassifier {
     void dedicate() {
         dedicated = true;
         cache.clear();
+        lastLong.clear();
     }
 
     /** Returns whether the traits of {@code sql} are cached. */
@@ -84,6 +90,7 @@ final class StatementClassifier {
         vocabulariesChecked = false;
         repeatedArguments.schemaChanged();
         cache.clear();
+        lastLong.clear();
     }
 
     /**
@@ -93,14 +100,43 @@ final class StatementClassifier {
      * @throws SqlFailure if SQLite cannot prepare it, or a replicated database does not support it
      */
     StatementTraits traits(String sql) throws SqlFailure {
+        if (sql.length() > TEXT_LENGTH_MAX) {
+            return ofLongText(sql);
+        }
         StatementTraits traits = cache.get(sql);
         if (traits == null) {
-            traits = classified(sql);
-            if (sql.length() <= TEXT_LENGTH_MAX) {
-                cache.put(sql, traits);
-            }
+            traits = ofLiteralRows(sql);
+            traits = traits == null ? classified(sql) : traits;
+            cache.put(sql, traits);
         }
         return traits;
+    }
+
+    /** A statement's traits are needed twice in a row, and a long statement takes long to classify. */
+    private StatementTraits ofLongText(String sql) throws SqlFailure {
+        StatementTraits traits = lastLong.get();
+        if (traits == null || !traits.sql().equals(sql)) {
+            traits = ofLiteralRows(sql);
+            traits = traits == null ? classified(sql) : traits;
+            lastLong = new WeakReference<>(traits);
+        }
+        return traits;
+    }
+
+    /**
+     * Returns the traits of an {@code INSERT} of literals into an ordinary table, or null for any other statement. They
+     * are those of the same statement with parameters, which the cache has.
+     */
+    private @Nullable StatementTraits ofLiteralRows(String sql) throws SqlFailure {
+        ConstantInsert insert = ConstantInsert.parse(sql);
+        if (insert == null
+                || !insert.literal()
+                || insert.table().toLowerCase(Locale.ROOT).startsWith("sqlite_")) {
+            return null;
+        }
+        ReservedNames.rejectIncludingLiterals(sql);
+        StatementTraits template = traits(insert.template(sql));
+        return template.writesVirtualTable() ? null : template.withLiteralRows(sql);
     }
 
     private StatementTraits classified(String sql) throws SqlFailure {

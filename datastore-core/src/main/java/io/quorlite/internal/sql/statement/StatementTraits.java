@@ -1,6 +1,7 @@
 package io.quorlite.internal.sql.statement;
 
 import io.quorlite.internal.sql.common.StatementDemand;
+import java.util.EnumSet;
 import java.util.Set;
 
 /**
@@ -49,7 +50,8 @@ public record StatementTraits(
         CREATES_VIRTUAL_TABLE,
         WRITES_VIRTUAL_TABLE,
         CONFIGURES_FULL_TEXT,
-        WRITES_TEMP
+        WRITES_TEMP,
+        LITERAL_ROWS
     }
 
     /** A statement's effect on {@code last_insert_rowid()}. */
@@ -71,6 +73,18 @@ public record StatementTraits(
     /** Returns a copy of these traits with a different SQL string. */
     StatementTraits withSql(String text) {
         return new StatementTraits(role, text, effects, functions, clockFreeFunctions, rowid, demand);
+    }
+
+    /** Returns the traits of {@code text}, which has rows of literals where this {@code INSERT} has parameters. */
+    StatementTraits withLiteralRows(String text) {
+        Set<Effect> all = EnumSet.of(Effect.LITERAL_ROWS);
+        all.addAll(effects);
+        return new StatementTraits(role, text, all, functions, clockFreeFunctions, rowid, demand);
+    }
+
+    /** Returns whether the statement is an {@code INSERT} of literals, and thus has no parameters. */
+    boolean hasLiteralRows() {
+        return effects.contains(Effect.LITERAL_ROWS);
     }
 
     /**

@@ -50,7 +50,7 @@ final class DumpGuard {
     private record Column(String name, boolean isDate) {}
 
     /**
-     * The row that one statement of a dump inserts.
+     * A row that a statement of a dump inserts.
      *
      * @param names the listed columns; empty if the statement lists none
      * @param values the SQL of the values
@@ -80,10 +80,14 @@ final class DumpGuard {
      * @param completeDump whether the shell has turned foreign keys off, as a complete dump does first
      */
     void admit(String sql, boolean completeDump) throws SQLException, SqlFailure {
-        Row row = formStated ? null : parse(sql);
-        if (row == null || row.table.startsWith("sqlite_")) {
-            return;
+        for (Row row : formStated ? List.<Row>of() : parse(sql)) {
+            if (!row.table.startsWith("sqlite_")) {
+                admit(row, completeDump);
+            }
         }
+    }
+
+    private void admit(Row row, boolean completeDump) throws SQLException, SqlFailure {
         for (int i = 0; i < row.values.size(); i++) {
             String value = row.values.get(i);
             boolean suspect = CANDIDATE.matcher(value).matches() && mayBeOldDate(value, ANY_DATE_COLUMN, completeDump);
@@ -115,22 +119,27 @@ final class DumpGuard {
                 && (completeDump || !UTC_FORM.matcher(value).matches());
     }
 
-    /** Parses {@code INSERT INTO t VALUES(1,'a')}, with an optional list of columns. Returns null for other SQL. */
-    private static @Nullable Row parse(String sql) {
+    /** Parses {@code INSERT INTO t VALUES(1,'a')}, with an optional list of columns. Returns no row for other SQL. */
+    private static List<Row> parse(String sql) {
         int values = sql.indexOf(VALUES);
         if (values < 0 || sql.startsWith("?", values + VALUES.length())) {
-            return null; // ordinary writes end here
+            return List.of(); // ordinary writes end here
         }
         SqlTokens tokens = new SqlTokens(sql);
         if (!nextIs(tokens, "INSERT") || !nextIs(tokens, "INTO") || !tokens.next()) {
-            return null;
+            return List.of();
         }
         String table = tokens.name();
         List<String> names = tokens.next() && tokens.is('(') ? list(sql, tokens) : List.of();
         if (!sql.startsWith(VALUES, tokens.start() - 1) || !tokens.next()) {
-            return null;
+            return List.of();
         }
-        return new Row(table, names.stream().map(SqlTokens::unquoted).toList(), list(sql, tokens));
+        List<String> columns = names.stream().map(SqlTokens::unquoted).toList();
+        List<Row> rows = new ArrayList<>();
+        do {
+            rows.add(new Row(table, columns, list(sql, tokens)));
+        } while (tokens.is(',') && tokens.next());
+        return rows;
     }
 
     private static boolean nextIs(SqlTokens tokens, String word) {

@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
-import java.util.Collections;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -20,10 +20,11 @@ import org.jspecify.annotations.Nullable;
  * {@link CsvNumbers} converts the cells for an existing table's numeric columns.
  */
 final class CsvImport {
-    /** The maximum number of rows per JDBC batch. */
-    private static final int BATCH_ROWS = 1_000;
+    /** The most characters of a batch. A number counts as eight. */
+    private static final int BATCH_CHARS = 512 << 10;
 
-    private static final int BATCH_CHARS = 128 << 10;
+    /** The most values of one statement. Several rows share a statement, because each execution has a fixed cost. */
+    private static final int STATEMENT_VALUES = 256;
 
     private final Connection connection;
     private final long transactionBytesMax;
@@ -190,31 +191,61 @@ final class CsvImport {
     private void copy(CsvContent content, String table, boolean withLine, ImportOptions options)
             throws SQLException, IOException {
         int width = content.columns().size() + (withLine ? 1 : 0);
-        String sql = "INSERT INTO " + table + " VALUES (" + String.join(", ", Collections.nCopies(width, "?")) + ")";
-        int rows = 0;
-        int chars = 0;
-        try (PreparedStatement insert = connection.prepareStatement(sql)) {
-            List<@Nullable Object> values;
-            while ((values = content.next()) != null) {
-                int parameter = 1;
-                if (withLine) {
-                    insert.setLong(parameter++, content.lastLine());
-                }
-                for (Object value : values) {
-                    insert.setObject(parameter++, value);
-                    chars += value instanceof String text ? text.length() : Long.BYTES;
-                }
-                insert.addBatch();
-                if (++rows >= BATCH_ROWS || chars >= BATCH_CHARS) {
-                    insert.executeBatch();
-                    requireActive(options);
-                    rows = 0;
-                    chars = 0;
-                }
+        int rowsTogether = Math.max(1, STATEMENT_VALUES / width);
+        String row = "(?" + ",?".repeat(width - 1) + ")";
+        String sql = "INSERT INTO " + table + " VALUES " + row;
+        try (PreparedStatement single = connection.prepareStatement(sql);
+                PreparedStatement several = connection.prepareStatement(sql + ("," + row).repeat(rowsTogether - 1));
+                Background background = new Background()) {
+            for (List<@Nullable Object> next; !(next = batch(content, withLine, rowsTogether)).isEmpty(); ) {
+                List<@Nullable Object> values = next;
+                int whole = values.size() - values.size() % (width * rowsTogether);
+                requireActive(options);
+                background.start(() -> {
+                    insert(several, values.subList(0, whole), width * rowsTogether);
+                    insert(single, values.subList(whole, values.size()), width);
+                });
             }
-            insert.executeBatch();
         }
         requireActive(options);
+    }
+
+    /**
+     * Returns the values of the next rows, or none at the end. Unless the rows are large, they fill whole statements.
+     */
+    private static List<@Nullable Object> batch(CsvContent content, boolean withLine, int rowsTogether)
+            throws IOException {
+        List<@Nullable Object> batch = new ArrayList<>();
+        long chars = 0;
+        for (int rows = 0; chars < (rows % rowsTogether == 0 ? BATCH_CHARS / 2 : BATCH_CHARS); rows++) {
+            List<@Nullable Object> values = content.next();
+            if (values == null) {
+                break;
+            }
+            if (withLine) {
+                batch.add(content.lastLine());
+            }
+            for (Object value : values) {
+                batch.add(value);
+                chars += value instanceof String text ? text.length() + 1 : Long.BYTES;
+            }
+        }
+        return batch;
+    }
+
+    private static void insert(PreparedStatement statement, List<@Nullable Object> values, int parameters)
+            throws SQLException {
+        for (int i = 0; i < values.size(); i++) {
+            if (values.get(i) instanceof String text) {
+                statement.setString(i % parameters + 1, text);
+            } else {
+                statement.setObject(i % parameters + 1, values.get(i));
+            }
+            if ((i + 1) % parameters == 0) {
+                statement.addBatch();
+            }
+        }
+        statement.executeBatch();
     }
 
     private void requireActive(ImportOptions options) {

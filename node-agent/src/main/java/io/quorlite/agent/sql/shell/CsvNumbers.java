@@ -70,9 +70,11 @@ final class CsvNumbers {
 
         /** Returns the approximate heap size in bytes. */
         long bytes() {
-            return cells.stream()
-                    .mapToLong(cell -> 128 + (cell == null ? 0 : 2L * cell.text.length()))
-                    .sum();
+            long bytes = 0;
+            for (Cell cell : cells) {
+                bytes += 128 + (cell == null ? 0 : 2L * cell.text.length());
+            }
+            return bytes;
         }
     }
 
@@ -138,7 +140,12 @@ final class CsvNumbers {
 
     /** Returns whether the row has a number such as 1,234, whose value later rows may decide. */
     boolean needsLaterRows(Row row) {
-        return row.cells.stream().anyMatch(cell -> cell != null && isInDoubt(cell));
+        for (Cell cell : row.cells) {
+            if (cell != null && isInDoubt(cell)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /**

@@ -13,7 +13,12 @@ import org.jspecify.annotations.Nullable;
 record CsvRow(long line, List<@Nullable String> cells, boolean quoted) {
     /** Returns whether no cell has any text other than whitespace. */
     boolean isBlank() {
-        return cells.stream().allMatch(cell -> cell == null || cell.isBlank());
+        for (String cell : cells) {
+            if (cell != null && !cell.isBlank()) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Returns whether the row has no value, like the rows that spreadsheets add. A quoted cell is always a value. */

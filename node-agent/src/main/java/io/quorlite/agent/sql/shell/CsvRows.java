@@ -10,10 +10,10 @@ import java.io.IOException;
 import java.io.Reader;
 import java.io.StringReader;
 import java.io.UncheckedIOException;
-import java.nio.CharBuffer;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Scanner;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -206,18 +206,22 @@ final class CsvRows {
 
     /** The remaining lines as a stream. It wraps I/O errors, which a {@link Scanner} would take for the end. */
     private final class Source extends Reader {
-        private CharBuffer rest = CharBuffer.allocate(0);
+        private String text = "";
+        private int position;
 
         @Override
         public int read(char[] target, int from, int length) {
             try {
-                String next = rest.hasRemaining() ? null : lines.next();
-                rest = next == null ? rest : CharBuffer.wrap(next);
+                if (position == text.length()) {
+                    text = Objects.requireNonNullElse(lines.next(), "");
+                    position = 0;
+                }
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
-            int count = Math.min(length, rest.remaining());
-            rest.get(target, from, count);
+            int count = Math.min(length, text.length() - position);
+            text.getChars(position, position + count, target, from);
+            position += count;
             return count == 0 ? -1 : count;
         }
 

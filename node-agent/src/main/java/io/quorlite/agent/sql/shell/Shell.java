@@ -53,6 +53,7 @@ public final class Shell {
     private final PrintWriter out;
     private final SqlCompleter completer;
     private final BooleanSupplier outputClosed;
+    private final MergedInserts inserts;
     private StatementReader reader = new StatementReader();
     private boolean oneLine;
     private @Nullable Path file; // the script that .read is running
@@ -83,6 +84,17 @@ public final class Shell {
                                 DotCommand.QUERY,
                                 "runs a query after each change of its tables, until Ctrl-C",
                                 this::watch)));
+        this.inserts = new MergedInserts(database, new MergedInserts.Script() {
+            @Override
+            public void run(ShellStatement statement) {
+                execute(statement, false);
+            }
+
+            @Override
+            public boolean tryRun(ShellStatement merged) {
+                return tryMerged(merged);
+            }
+        });
         this.outputClosed = outputClosed;
         this.out = out;
         this.completer = new SqlCompleter(new Catalog(database::connection), commands.names());
@@ -114,6 +126,22 @@ public final class Shell {
     }
 
     private void run(TextLines lines) throws IOException {
+        try {
+            takeAll(lines);
+        } finally {
+            flush(); // the error of an earlier statement takes precedence over that of a later line
+        }
+    }
+
+    private void flush() {
+        try {
+            inserts.flush();
+        } catch (SQLException e) {
+            throw toAgentException(e);
+        }
+    }
+
+    private void takeAll(TextLines lines) throws IOException {
         int number = 0;
         String line;
         while (!commands.isQuitRequested() && (line = lines.next()) != null) {
@@ -128,6 +156,9 @@ public final class Shell {
             }
             int lineBreak = line.endsWith("\r\n") ? 2 : line.endsWith("\n") || line.endsWith("\r") ? 1 : 0;
             take(line.substring(0, line.length() - lineBreak), line.endsWith("\r"), number, false);
+            if (!lines.isReady()) {
+                flush();
+            }
         }
         reader.end();
         statements(false);
@@ -331,6 +362,7 @@ public final class Shell {
     }
 
     private void command(String line, int number) throws IOException {
+        flush();
         try {
             String said = commands.run(line);
             if (!said.isEmpty()) {
@@ -343,21 +375,41 @@ public final class Shell {
         }
     }
 
-    private void statements(boolean interactive) throws IOException {
+    private void statements(boolean interactive) {
         ShellStatement statement;
         while ((statement = reader.next()) != null) {
             try {
-                runner.run(statement, commands.settings(), interactive);
-            } catch (SQLException | IOException | StorageException | AgentException e) {
-                AgentException failure = toAgentException(e);
-                if (e instanceof SQLException cause) {
-                    failure = SqlErrors.inStatement(statement.text(), failure);
-                    if (!interactive && (file != null || !oneLine)) {
-                        failure = SqlErrors.inScript(cause, failure, new Catalog(database::connection));
-                    }
+                if (interactive) {
+                    execute(statement, true);
+                } else {
+                    inserts.add(statement);
                 }
-                throw withLineNumber(interactive ? 0 : statement.line(), failure);
+            } catch (SQLException e) {
+                throw withLineNumber(statement.line(), toAgentException(e));
             }
+        }
+    }
+
+    private void execute(ShellStatement statement, boolean interactive) {
+        try {
+            runner.run(statement, commands.settings(), interactive);
+        } catch (SQLException | IOException | StorageException | AgentException e) {
+            AgentException failure = toAgentException(e);
+            if (e instanceof SQLException cause) {
+                failure = SqlErrors.inStatement(statement.text(), failure);
+                if (!interactive && (file != null || !oneLine)) {
+                    failure = SqlErrors.inScript(cause, failure, new Catalog(database::connection));
+                }
+            }
+            throw withLineNumber(interactive ? 0 : statement.line(), failure);
+        }
+    }
+
+    private boolean tryMerged(ShellStatement merged) {
+        try {
+            return runner.tryWrite(merged.text());
+        } catch (SQLException e) {
+            throw withLineNumber(merged.line(), toAgentException(e));
         }
     }
 

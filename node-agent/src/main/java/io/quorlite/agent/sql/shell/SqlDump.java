@@ -1,11 +1,8 @@
 package io.quorlite.agent.sql.shell;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.quorlite.common.internal.Advice;
 import io.quorlite.common.internal.Step;
 import io.quorlite.internal.sql.statement.DatabaseDates;
-import io.quorlite.internal.sql.statement.ReservedNames;
 import io.quorlite.jdbc.session.Condition;
 import io.quorlite.jdbc.session.internal.SqlText;
 import io.quorlite.jdbc.session.internal.SqlTokens;
@@ -16,7 +13,6 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -24,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Set;
-import java.util.StringJoiner;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -36,14 +31,6 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 final class SqlDump {
-    /** The number of rows between checks for a cancellation or a closed output pipe. */
-    private static final int CHECK_ROWS = 1_000;
-
-    /**
-     * The most bytes of TEXT and BLOB values in one statement. In hex, they fit a node's limit of 1,000,000 bytes of
-     * SQL.
-     */
-    private static final int STATEMENT_VALUE_BYTES_MAX = 384 << 10;
 
     private static final List<String> ROWID_NAMES = List.of("rowid", "_rowid_", "oid");
 
@@ -75,7 +62,7 @@ final class SqlDump {
     /**
      * Creates the command.
      *
-     * @param out prints one statement
+     * @param out prints one or more statements, and a line break after them
      * @param stopped returns true if the user has cancelled the command, or if the output is closed
      */
     SqlDump(Connection connection, Consumer<String> out, BooleanSupplier stopped) {
@@ -178,7 +165,7 @@ final class SqlDump {
                 // its shadow tables, which the dump already contains as ordinary tables.
                 out.accept(
                         "INSERT INTO sqlite_schema(type,name,tbl_name,rootpage,sql) VALUES('table',%1$s,%1$s,0,%2$s);"
-                                .formatted(text(entry.name), text(entry.sql)));
+                                .formatted(DumpedRows.text(entry.name), DumpedRows.text(entry.sql)));
             } else {
                 out.accept(SqlText.split(entry.sql).get(0).sql()
                         + ";"); // split() drops a trailing comment, which would hide the ";"
@@ -224,7 +211,8 @@ final class SqlDump {
     private Set<String> selectedTables(List<String> patterns, List<SchemaEntry> entries) throws SQLException {
         Set<String> selected = new HashSet<>();
         for (String pattern : patterns) {
-            selected.addAll(column("SELECT tbl_name FROM sqlite_schema WHERE tbl_name LIKE " + text(pattern)));
+            selected.addAll(
+                    column("SELECT tbl_name FROM sqlite_schema WHERE tbl_name LIKE " + DumpedRows.text(pattern)));
         }
         NavigableSet<String> shadows =
                 new TreeSet<>(column("SELECT name FROM pragma_table_list WHERE type = 'shadow'"));
@@ -248,78 +236,18 @@ final class SqlDump {
                 .orElse(null);
     }
 
-    /**
-     * Prints a table's rows. Virtual tables refer to rowids, so a row has its rowid unless SQLite would assign the
-     * same.
-     */
+    /** Prints a table's rows. */
     private void printRows(String table, @Nullable String rowidName) throws SQLException {
-        List<String> names = new Catalog(connection)
+        List<String> columns = new Catalog(connection)
                 .columns("main", table, false).stream().map(Names::quoted).toList();
-        String into = "INSERT INTO " + Names.quoted(table);
-        String staging = "temp." + Names.quoted("large values of " + table);
-        boolean staged = false;
-        long lastRowid = 0;
-        // Read TEXT and BLOB values as bytes, prefixed with 't' or 'b' for the type, because the driver returns
-        // invalid UTF-8 as a BLOB.
-        List<String> columns = names.stream()
-                .map(name ->
-                        "CASE typeof(%1$s) WHEN 'text' THEN CAST('t' || %1$s AS BLOB) WHEN 'blob' THEN CAST('b' || %1$s AS BLOB) ELSE %1$s END"
-                                .formatted(name))
-                .toList();
-        try (Statement statement = connection.createStatement();
-                ResultSet rows = statement.executeQuery(
-                        "SELECT " + String.join(",", columns) + (rowidName == null ? "" : "," + rowidName)
-                                + " FROM main." + Names.quoted(table) + " NOT INDEXED")) {
-            for (long count = 0; rows.next(); count++) {
-                if (count % CHECK_ROWS == 0 && stopped.getAsBoolean()) {
-                    throw new AgentException(
-                            ErrorKind.USAGE, "CANCELLED", "The dump was interrupted, and is incomplete.", "");
-                }
-                long rowid = rowidName == null ? lastRowid + 1 : rows.getLong(columns.size() + 1);
-                String start = rowid == lastRowid + 1
-                        ? " VALUES("
-                        : "(" + rowidName + "," + String.join(",", names) + ") VALUES(" + rowid + ",";
-                lastRowid = rowid;
-                StringJoiner insert = new StringJoiner(",", into + start, ");");
-                int inlineBytes = 0;
-                for (int i = 1; i <= columns.size(); i++) {
-                    Object value = rows.getObject(i);
-                    if (value instanceof byte[] tagged && inlineBytes + tagged.length > STATEMENT_VALUE_BYTES_MAX) {
-                        if (!staged) {
-                            out.accept("CREATE TABLE " + staging + "(i INTEGER PRIMARY KEY,v);");
-                            staged = true;
-                        }
-                        insert.add(printInChunks(staging, i, tagged));
-                    } else {
-                        inlineBytes += value instanceof byte[] small ? small.length : 0;
-                        insert.add(literal(value));
-                    }
-                }
-                out.accept(insert.toString());
-            }
+        try {
+            new DumpedRows(table, columns, rowidName, out).print(connection, stopped);
         } catch (SQLException e) {
             if (Condition.TOO_LARGE.sqlState().equals(e.getSQLState())) {
                 throw inexact(table, "its rows exceed a limit (" + e.getMessage() + ")");
             }
             throw e;
         }
-        if (staged) {
-            out.accept("DROP TABLE " + staging + ";");
-        }
-    }
-
-    /**
-     * Prints the statements that assemble a large value in a temporary table, and returns an expression for the value.
-     */
-    private String printInChunks(String staging, int column, byte[] tagged) {
-        out.accept("REPLACE INTO " + staging + " VALUES(" + column + ",x'');");
-        for (int at = 1; at < tagged.length; at += STATEMENT_VALUE_BYTES_MAX) {
-            byte[] chunk = Arrays.copyOfRange(tagged, at, Math.min(tagged.length, at + STATEMENT_VALUE_BYTES_MAX));
-            out.accept(
-                    "UPDATE " + staging + " SET v=CAST(v||" + CellText.of(chunk) + " AS BLOB) WHERE i=" + column + ";");
-        }
-        return "(SELECT " + (tagged[0] == 't' ? "CAST(v AS TEXT)" : "v") + " FROM " + staging + " WHERE i=" + column
-                + ")";
     }
 
     /** Returns the {@code AUTOINCREMENT} counters as SQL literals, by table. */
@@ -341,39 +269,12 @@ final class SqlDump {
 
     private void printCounters(String table, List<String> counters) {
         for (String counter : counters) {
-            out.accept("DELETE FROM sqlite_sequence WHERE name=" + text(table) + ";");
-            out.accept("INSERT INTO sqlite_sequence VALUES(" + text(table) + "," + counter + ");");
+            out.accept("DELETE FROM sqlite_sequence WHERE name=" + DumpedRows.text(table) + ";");
+            out.accept("INSERT INTO sqlite_sequence VALUES(" + DumpedRows.text(table) + "," + counter + ");");
         }
     }
 
     private List<String> column(String query) throws SQLException {
         return new Catalog(connection).texts(query);
-    }
-
-    private static String literal(@Nullable Object value) {
-        if (value instanceof byte[] tagged) {
-            byte[] bytes = Arrays.copyOfRange(tagged, 1, tagged.length);
-            return tagged[0] == 't' ? text(bytes) : CellText.of(bytes);
-        }
-        if (value instanceof Double real && Double.isFinite(real)) {
-            return real.toString();
-        }
-        return value == null ? "NULL" : CellText.of(value);
-    }
-
-    private static String text(String text) {
-        return text(text.getBytes(UTF_8));
-    }
-
-    /**
-     * Returns an SQL expression for a TEXT value: a quoted literal or, if a script file or a terminal could alter any
-     * byte or the node would take the text for a reserved name, a hex literal cast to TEXT.
-     */
-    private static String text(byte[] bytes) {
-        String text = new String(bytes, UTF_8);
-        boolean plain = text.indexOf('\ufffd') < 0
-                && CellText.visible(text, true).equals(text)
-                && !text.regionMatches(true, 0, ReservedNames.PREFIX, 0, ReservedNames.PREFIX.length());
-        return plain ? "'" + text.replace("'", "''") + "'" : "CAST(" + CellText.of(bytes) + " AS TEXT)";
     }
 }

@@ -1,5 +1,8 @@
 package io.quorlite.agent.sql.shell;
 
+import io.quorlite.jdbc.session.Condition;
+import io.quorlite.jdbc.session.Session;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.sql.ResultSet;
@@ -53,6 +56,24 @@ final class StatementRunner {
         } finally {
             running.set(null);
             out.flush();
+        }
+    }
+
+    /** Runs a statement in an open transaction. Returns false if it has failed, and the transaction can continue. */
+    boolean tryWrite(String sql) throws SQLException {
+        try (Statement statement = database.connection().createStatement()) {
+            running.set(statement);
+            statement.execute(sql);
+            return true;
+        } catch (SQLException e) {
+            if (SqlErrors.exitCode(String.valueOf(e.getSQLState())) == ErrorKind.USAGE
+                    && database.connection().unwrap(Session.class).inTransaction()
+                    && !Condition.CANCELLED.sqlState().equals(e.getSQLState())) {
+                return false;
+            }
+            throw e;
+        } finally {
+            running.set(null);
         }
     }
 

@@ -254,7 +254,7 @@ class CsvImportTest {
                 getClass().getClassLoader(), new Class<?>[] {Connection.class}, (proxy, method, arguments) -> {
                     if (method.getName().equals("prepareStatement")
                             && arguments[0].toString().startsWith("INSERT")) {
-                        execute("INSERT INTO \"import into t\" VALUES (1, 'other')");
+                        execute("INSERT OR IGNORE INTO \"import into t\" VALUES (1, 'other')");
                     }
                     return method.invoke(connection, arguments);
                 });

@@ -225,6 +225,7 @@ class DateRecordTest {
         run(application, "INSERT INTO t VALUES(250000000,'2020-01-31T23:30:15Z','2020-01-31 23:30:15')");
 
         assertRefused(() -> run(application, "INSERT INTO t VALUES(1,NULL,1580531415500)"), "t.at");
+        assertRefused(() -> run(application, "INSERT INTO t VALUES(1,NULL,NULL),(1,NULL,1580531415500)"), "t.at");
         assertThat(rows(application, "SELECT cents FROM t")).containsExactly("250000000");
     }
 

@@ -124,7 +124,8 @@ public final class SqlSplitter {
     }
 
     private void token(SqlTokens tokens) {
-        String word = tokens.word();
+        // No word in parentheses matters to an ordinary statement, and the rows of an INSERT have many.
+        String word = state == State.ORDINARY && depth > 0 && !verb.isEmpty() ? "" : tokens.word();
         state = state.after(word);
         depth += tokens.is('(') ? 1 : tokens.is(')') ? -1 : 0;
         returning |= depth == 0 && word.equals("RETURNING");

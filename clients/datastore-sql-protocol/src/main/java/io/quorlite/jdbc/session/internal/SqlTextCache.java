@@ -1,5 +1,6 @@
 package io.quorlite.jdbc.session.internal;
 
+import java.lang.ref.WeakReference;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Function;
@@ -21,6 +22,9 @@ final class SqlTextCache {
     private final AtomicReferenceArray<@Nullable Entry> slots = new AtomicReferenceArray<>(COUNT);
     private final Function<String, List<SqlText>> splitting;
 
+    /** The last string that is too long for a slot. Each layer splits the same object, and none may keep it alive. */
+    private volatile WeakReference<Entry> lastLong = new WeakReference<>(null);
+
     SqlTextCache(Function<String, List<SqlText>> splitting) {
         this.splitting = splitting;
     }
@@ -28,7 +32,7 @@ final class SqlTextCache {
     /** Returns the statements of an SQL string. The list is shared and must not be modified. */
     List<SqlText> statements(String text) {
         if (text.length() > LENGTH_MAX) {
-            return splitting.apply(text);
+            return ofLongText(text);
         }
         int hash = text.hashCode();
         int slot = (hash ^ hash >>> 16) & COUNT - 1;
@@ -38,5 +42,14 @@ final class SqlTextCache {
             slots.set(slot, cached);
         }
         return cached.statements;
+    }
+
+    private List<SqlText> ofLongText(String text) {
+        Entry last = lastLong.get();
+        if (last == null || !last.text.equals(text)) {
+            last = new Entry(text, splitting.apply(text));
+            lastLong = new WeakReference<>(last);
+        }
+        return last.statements;
     }
 }

@@ -96,8 +96,9 @@ public final class SqlTokens {
      * none.
      */
     private int skip(int at) {
-        if (isBlank(text.charAt(at))) {
-            return at + 1;
+        char c = text.charAt(at);
+        if (c != '-' && c != '/') {
+            return isBlank(c) ? at + 1 : at;
         }
         if (text.startsWith("--", at)) {
             int lineEnd = text.indexOf('\n', at);
@@ -123,11 +124,11 @@ public final class SqlTokens {
 
     /** Returns the offset after the closing quote. A doubled quote is an escaped quote. */
     private int quoted(char quote, int from) {
-        int at = indexAfter(String.valueOf(quote), from);
-        while (at < text.length() && text.charAt(at) == quote) {
-            at = indexAfter(String.valueOf(quote), at + 1);
+        int at = text.indexOf(quote, from);
+        while (at >= 0 && at + 1 < text.length() && text.charAt(at + 1) == quote) {
+            at = text.indexOf(quote, at + 2);
         }
-        return at;
+        return at < 0 ? indexAfter(String.valueOf(quote), text.length()) : at + 1;
     }
 
     private int indexAfter(String closing, int from) {
@@ -148,6 +149,8 @@ public final class SqlTokens {
     }
 
     private static boolean isWord(char c) {
-        return Character.isLetterOrDigit(c) || c == '_' || c == '$' || c > 127 && c != '\ufeff';
+        return c >= 'a'
+                ? c <= 'z' || c > 127 && c != '\ufeff'
+                : c >= 'A' && c <= 'Z' || c >= '0' && c <= '9' || c == '_' || c == '$';
     }
 }

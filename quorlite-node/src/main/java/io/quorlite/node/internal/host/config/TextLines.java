@@ -84,17 +84,30 @@ public final class TextLines implements Closeable {
      */
     public @Nullable String next() throws IOException {
         line++;
-        StringBuilder text = new StringBuilder();
-        for (int c = peek(); c >= 0; c = peek()) {
-            text.append(buffer[position++]);
+        StringBuilder text = new StringBuilder(0);
+        while (peek() >= 0) {
+            int from = position;
+            char last;
+            do {
+                last = buffer[position++];
+            } while (position < limit && last != '\n' && last != '\r');
+            if (last == '\n' && text.isEmpty()) {
+                return checked(new String(buffer, from, position - from));
+            }
+            text.append(buffer, from, position - from);
             if (text.length() > LINE_CHARS_MAX) {
                 throw error("is longer than " + LINE_CHARS_MAX + " characters", "Split the line.");
             }
-            if (c == '\n' || (c == '\r' && peek() != '\n')) {
+            if (last == '\n' || (last == '\r' && peek() != '\n')) {
                 break;
             }
         }
         return text.isEmpty() ? null : checked(text.toString());
+    }
+
+    /** Returns whether input is available, so that {@link #next} will probably not wait for a slow writer of a pipe. */
+    public boolean isReady() throws IOException {
+        return position < limit || in.available() > 0;
     }
 
     private int peek() throws IOException {
