@@ -23,6 +23,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -61,6 +62,7 @@ final class TrainingRun {
     private final Path directory;
     private final boolean recordOnlyNodes;
     private final PrintWriter err;
+    private final PrintWriter nowhere = new PrintWriter(Writer.nullWriter());
 
     /**
      * Creates the training run.
@@ -91,11 +93,11 @@ final class TrainingRun {
     }
 
     /**
-     * Runs CLI commands in this JVM against nodes in separate processes, so that the JVM records only the classes of
+     * Runs CLI commands in this JVM against a node in a separate process, so that the JVM records only the classes of
      * the commands. Returns false if any step failed.
      */
     boolean runCommands() throws InterruptedException {
-        return attempt(this::commandsWithoutNode) & attempt(this::clusterOfProcesses);
+        return attempt(this::commandsWithoutNode) & attempt(this::nodeInAnotherProcess);
     }
 
     @FunctionalInterface
@@ -119,7 +121,7 @@ final class TrainingRun {
      * commands share.
      */
     private void commandsWithoutNode() {
-        PrintWriter nowhere = new PrintWriter(Writer.nullWriter());
+
         for (String commandLine :
                 List.of("status --data-dir /nonexistent -o json", "config show --origin", "sysinfo", "help")) {
             execute(nowhere, nowhere, commandLine.split(" "));
@@ -179,7 +181,7 @@ final class TrainingRun {
 
     /** Runs a node on the calling thread. */
     private void run(Host host) {
-        execute(new PrintWriter(Writer.nullWriter()), err, host.commandLine("run"));
+        execute(nowhere, err, host.commandLine("run"));
     }
 
     private static void awaitPort(Thread node, int port) throws InterruptedException {
@@ -231,17 +233,36 @@ final class TrainingRun {
         return joiningNode;
     }
 
-    private void clusterOfProcesses() throws IOException {
-        Host first = new Host("first");
-        Host joiningNode = new Host("newcomer");
+    /** The commands that create a node run outside, because every other command would pay for loading their classes. */
+    private void nodeInAnotherProcess() throws IOException {
+        Host host = new Host("first");
+        String data = " --data-dir " + host.data();
         try {
-            executeOrThrow(first.commandLine("init"));
-            executeOrThrow(joiningNode.commandLine("join", token(first)));
-            runStatusCommands(joiningNode);
-        } finally {
-            for (Host host : List.of(joiningNode, first)) {
-                execute(new StringWriter(), "stop", "--data-dir", host.data().toString());
+            if (executeOutside(new StringWriter(), host.commandLine("init")) != ExitCode.OK.number()) {
+                throw new AgentException(ErrorKind.INTERNAL_ERROR, "init failed");
             }
+            runStatusCommands(host);
+            execute(nowhere, nowhere, ("kv get missing" + data).split(" "));
+            Path csv = Files.writeString(directory.resolve("rows.csv"), "a,b\n1,x\n");
+            for (String script : List.of(
+                    ".import " + csv + " t",
+                    "BEGIN; INSERT INTO t VALUES (2, 'y'); COMMIT; SELECT * FROM t",
+                    ".dump")) {
+                executeOrThrow(
+                        "sql",
+                        "--create",
+                        "a",
+                        "-c",
+                        script,
+                        "--data-dir",
+                        host.data().toString());
+            }
+            Path backup = directory.resolve("backup.db");
+            for (String command : List.of("kv list", "backup create -f " + backup, "restore --yes " + backup)) {
+                executeOrThrow((command + data).split(" "));
+            }
+        } finally {
+            executeOutside(new StringWriter(), ("stop" + data).split(" "));
         }
     }
 

@@ -271,6 +271,7 @@ public final class RestoreCalls {
             Staging staged = Staging.of(id, bytes);
             while (chunks.hasNext()) {
                 long begunNanos = System.nanoTime();
+                long begunIndex = state.position().appliedIndex();
                 requireSpace();
                 Bytes chunk = chunks.next();
                 RestoreStep step = new RestoreStep.Chunk(id, staged.staged(), chunk);
@@ -278,9 +279,12 @@ public final class RestoreCalls {
                 // an attempt with a lost response may have been applied
                 require(steps.propose(step) || staged.equals(state.staging()));
                 sent.accept(staged.staged());
-                // Pause for as long as the chunk took, to leave capacity for other writes.
-                long took = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begunNanos);
-                RestoreProposals.pause(Math.min(took, PAUSE_MILLIS_MAX));
+                // If other entries were applied meanwhile, pause for as long as the chunk took, to leave capacity for
+                // them.
+                if (state.position().appliedIndex() > begunIndex + 1) {
+                    long took = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begunNanos);
+                    RestoreProposals.pause(Math.min(took, PAUSE_MILLIS_MAX));
+                }
             }
             return staged;
         }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Copies all keys from a source to a target in three steps: {@link #scan}, {@link #copy}, {@link #compare}. Each step
- * is a single pass that holds one page of keys per store in memory, and reports the number of keys processed to a
+ * is a single pass that holds two pages of keys per store in memory, and reports the number of keys processed to a
  * progress callback. After an interruption, running the steps again resumes the copy and writes only the differences.
  * Not thread-safe.
  */

@@ -152,8 +152,11 @@ public final class CopySteps {
             }
         }
         lines.inProgress("look", "reading " + source.name(), 0, 0);
-        Contents contents =
-                copier.scan(keys -> showProgress("look", "reading the source, " + count(keys, "key"), keys, 0));
+        Contents contents = copier.scan(keys -> {
+            if (isProgressDue()) {
+                lines.inProgress("look", "reading the source, " + count(keys, "key"), keys, 0);
+            }
+        });
         lines.done("source", source.name() + ", revision " + contents.revision());
         if (!contents.tooLarge().isEmpty()) {
             throw new AgentException(
@@ -256,15 +259,17 @@ public final class CopySteps {
     }
 
     private void showProgress(String phase, String verb, long keys, Contents contents) {
-        showProgress(phase, verb + " " + number(keys) + " / " + count(contents.keys(), "key"), keys, contents.keys());
+        if (isProgressDue()) {
+            lines.inProgress(
+                    phase, verb + " " + number(keys) + " / " + count(contents.keys(), "key"), keys, contents.keys());
+        }
     }
 
-    private void showProgress(String phase, String text, long keys, long total) {
+    private boolean isProgressDue() {
         long now = System.nanoTime();
-        if (now - lastUpdateNanos > UPDATE_NANOS) {
-            lastUpdateNanos = now;
-            lines.inProgress(phase, text, keys, total);
-        }
+        boolean due = now - lastUpdateNanos > UPDATE_NANOS;
+        lastUpdateNanos = due ? now : lastUpdateNanos;
+        return due;
     }
 
     /** Returns a number with its noun, such as "1,000 keys". */

@@ -39,7 +39,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A gRPC connection to one etcd-compatible endpoint. Not thread-safe. */
+/** A gRPC connection to one etcd-compatible endpoint. Its calls are thread-safe, except {@link #ttlSeconds}. */
 public final class EtcdConnection implements AutoCloseable {
     private static final String UNIX = "unix:";
     private static final String UNIX_SECURE = "unixs:";
@@ -48,6 +48,9 @@ public final class EtcdConnection implements AutoCloseable {
 
     /** The maximum response size, large enough for several values of the maximum size. */
     private static final int RESPONSE_BYTES_MAX = 32 << 20;
+
+    /** A fixed window that holds a page of keys. gRPC would otherwise send pings to size the window. */
+    private static final int WINDOW_BYTES = 8 << 20;
 
     /**
      * A single zero byte. As a range end it means "no upper limit"; appended to a key it gives the next possible key.
@@ -70,7 +73,7 @@ public final class EtcdConnection implements AutoCloseable {
     private final RecentLeases ttlSeconds = new RecentLeases();
     private @Nullable String name;
     private final @Nullable EtcdLogin login;
-    private volatile @Nullable String token; // the auth token; the lease renewal thread also reads it
+    private volatile @Nullable String token; // the auth token; several threads use it
 
     private EtcdConnection(
             String address, ManagedChannel channel, @Nullable EventLoopGroup unixLoop, @Nullable EtcdLogin login) {
@@ -179,7 +182,12 @@ public final class EtcdConnection implements AutoCloseable {
             builder.usePlaintext();
         }
         return new EtcdConnection(
-                address, builder.maxInboundMessageSize(RESPONSE_BYTES_MAX).build(), null, files.login());
+                address,
+                builder.maxInboundMessageSize(RESPONSE_BYTES_MAX)
+                        .flowControlWindow(WINDOW_BYTES)
+                        .build(),
+                null,
+                files.login());
     }
 
     private static EtcdConnection unix(String address, ClientCredentials files) {
@@ -189,7 +197,8 @@ public final class EtcdConnection implements AutoCloseable {
         }
         NettyChannelBuilder builder = NettyChannelBuilder.forAddress(new DomainSocketAddress(socket))
                 .channelType(EpollDomainSocketChannel.class)
-                .maxInboundMessageSize(RESPONSE_BYTES_MAX);
+                .maxInboundMessageSize(RESPONSE_BYTES_MAX)
+                .flowControlWindow(WINDOW_BYTES);
         if (address.startsWith(UNIX_SECURE)) {
             // As in etcd's client, the certificate must be valid for the socket's file name, without a port.
             String host = socket.getName().replaceFirst(":\\d+$", "");

@@ -6,12 +6,15 @@ import io.grpc.StatusRuntimeException;
 import io.quorlite.agent.data.keys.KeyReader;
 import io.quorlite.etcd.proto.rpc.RangeRequest;
 import io.quorlite.etcd.proto.rpc.RangeResponse;
+import io.quorlite.internal.support.DaemonThreads;
 import io.quorlite.mvcc.KeyRange;
 import io.quorlite.mvcc.KeyValue;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ErrorKind;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,13 +35,15 @@ final class EtcdEntries implements KeyReader {
     private final KeyRange range;
     private @Nullable ByteString last;
     private int limit = 50;
-    private boolean more;
+    private @Nullable CompletableFuture<RangeResponse> ahead; // its thread owns last and limit
 
     /** Opens a reader at the store's current revision. */
     EtcdEntries(EtcdConnection etcd, KeyRange range) {
         this.etcd = etcd;
         this.range = range;
-        this.revision = fetch(0);
+        RangeResponse first = etcd.withRetries(() -> range(0));
+        this.revision = first.getHeader().getRevision();
+        take(first, revision);
     }
 
     @Override
@@ -48,20 +53,23 @@ final class EtcdEntries implements KeyReader {
 
     @Override
     public @Nullable KeyValue next() {
-        while (page.isEmpty() && more) {
-            fetch(revision);
+        while (page.isEmpty() && ahead != null) {
+            CompletableFuture<RangeResponse> requested = ahead;
+            ahead = null;
+            try {
+                take(requested.join(), revision);
+            } catch (CompletionException e) {
+                throw e.getCause() instanceof RuntimeException failure ? failure : e;
+            }
         }
         return page.poll();
     }
 
     /**
-     * Fetches the next page of keys, reading at {@code atRevision} (0 for the current revision).
-     *
-     * @return the store's revision from the response header
+     * Accepts a page of keys, and requests the next one at {@code atRevision}, so that the store works while the caller
+     * does.
      */
-    private long fetch(long atRevision) {
-        RangeResponse response = etcd.withRetries(() -> range(atRevision));
-        more = response.getMore();
+    private void take(RangeResponse response, long atRevision) {
         long bytes = 1;
         for (var found : response.getKvsList()) {
             if (!found.getKey().equals(last)) { // old versions of kine repeat the previous page's last key
@@ -71,11 +79,14 @@ final class EtcdEntries implements KeyReader {
             bytes += found.getSerializedSize();
         }
         limit = (int) Math.max(2, Math.min(PAGE_KEYS_MAX, PAGE_BYTES * response.getKvsCount() / bytes));
-        if (page.isEmpty() && more) {
+        if (page.isEmpty() && response.getMore()) {
             throw new AgentException(
                     ErrorKind.INTERNAL_ERROR, etcd.name() + " reported more keys but returned an empty page");
         }
-        return response.getHeader().getRevision();
+        if (response.getMore()) {
+            ahead = CompletableFuture.supplyAsync(
+                    () -> etcd.withRetries(() -> range(atRevision)), task -> DaemonThreads.start("next-page", task));
+        }
     }
 
     private RangeResponse range(long atRevision) {
@@ -98,6 +109,6 @@ final class EtcdEntries implements KeyReader {
     @Override
     public void close() {
         page.clear();
-        more = false;
+        ahead = null;
     }
 }
