@@ -135,8 +135,12 @@ final class StatementClassifier {
             return null;
         }
         ReservedNames.rejectIncludingLiterals(sql);
-        StatementTraits template = traits(insert.template(sql));
-        return template.writesVirtualTable() ? null : template.withLiteralRows(sql);
+        try {
+            StatementTraits template = traits(insert.template(sql));
+            return template.writesVirtualTable() ? null : template.withLiteralRows(sql);
+        } catch (SqlFailure e) {
+            return null; // the statement itself may have an earlier error
+        }
     }
 
     private StatementTraits classified(String sql) throws SqlFailure {

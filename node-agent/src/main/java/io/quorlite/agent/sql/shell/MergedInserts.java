@@ -2,7 +2,6 @@ package io.quorlite.agent.sql.shell;
 
 import io.quorlite.jdbc.session.Session;
 import io.quorlite.jdbc.session.internal.ConstantInsert;
-import io.quorlite.jdbc.session.internal.SqlText;
 import io.quorlite.jdbc.session.internal.SqlTokens;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -44,7 +43,7 @@ final class MergedInserts {
         void run(ShellStatement statement);
 
         /** Runs a merged statement. Returns false if it has failed and changed nothing, so that its parts can run. */
-        boolean tryRun(ShellStatement merged);
+        boolean tryRun(String merged, int firstLine, int lastLine);
     }
 
     private final Database database;
@@ -111,9 +110,10 @@ final class MergedInserts {
             merged.append(',').append(next.text().substring(rowsStart));
         }
         background.start(() -> {
-            if (!script.tryRun(new ShellStatement(
-                    new SqlText(merged.toString(), "INSERT", false),
-                    statements.get(0).line()))) {
+            if (!script.tryRun(
+                    merged.toString(),
+                    statements.get(0).line(),
+                    statements.get(statements.size() - 1).line())) {
                 statements.forEach(script::run);
             }
         });

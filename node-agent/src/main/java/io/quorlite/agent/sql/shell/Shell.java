@@ -87,12 +87,13 @@ public final class Shell {
         this.inserts = new MergedInserts(database, new MergedInserts.Script() {
             @Override
             public void run(ShellStatement statement) {
+                requireActive(statement.line());
                 execute(statement, false);
             }
 
             @Override
-            public boolean tryRun(ShellStatement merged) {
-                return tryMerged(merged);
+            public boolean tryRun(String merged, int firstLine, int lastLine) {
+                return tryMerged(merged, firstLine, lastLine);
             }
         });
         this.outputClosed = outputClosed;
@@ -126,6 +127,7 @@ public final class Shell {
     }
 
     private void run(TextLines lines) throws IOException {
+        lines.beforeWaiting(this::flush);
         try {
             takeAll(lines);
         } finally {
@@ -146,19 +148,13 @@ public final class Shell {
         String line;
         while (!commands.isQuitRequested() && (line = lines.next()) != null) {
             number++;
-            if (cancelled) {
-                throw withLineNumber(
-                        number, new AgentException(ErrorKind.USAGE, "CANCELLED", "The script was interrupted.", ""));
-            }
+            requireActive(number);
             if (line.indexOf('\0') >= 0) { // SQLite would ignore the rest of the statement, such as its WHERE clause
                 throw withLineNumber(
                         number, new AgentException(ErrorKind.USAGE, "SQL cannot contain a zero byte; write char(0)"));
             }
             int lineBreak = line.endsWith("\r\n") ? 2 : line.endsWith("\n") || line.endsWith("\r") ? 1 : 0;
             take(line.substring(0, line.length() - lineBreak), line.endsWith("\r"), number, false);
-            if (!lines.isReady()) {
-                flush();
-            }
         }
         reader.end();
         statements(false);
@@ -405,11 +401,21 @@ public final class Shell {
         }
     }
 
-    private boolean tryMerged(ShellStatement merged) {
+    private void requireActive(int line) {
+        if (cancelled) {
+            throw withLineNumber(
+                    line, new AgentException(ErrorKind.USAGE, "CANCELLED", "The script was interrupted.", ""));
+        }
+    }
+
+    private boolean tryMerged(String merged, int firstLine, int lastLine) {
+        requireActive(firstLine);
         try {
-            return runner.tryWrite(merged.text());
+            return runner.tryWrite(merged);
         } catch (SQLException e) {
-            throw withLineNumber(merged.line(), toAgentException(e));
+            throw withPlace(
+                    firstLine == lastLine ? "line " + firstLine : "lines " + firstLine + " to " + lastLine,
+                    toAgentException(e));
         }
     }
 
@@ -428,8 +434,11 @@ public final class Shell {
      * @param line the line number, or 0 if it is unknown
      */
     private AgentException withLineNumber(int line, AgentException failure) {
-        String place =
-                file != null ? file + ", line " + line + ": " : line == 0 || oneLine ? "" : "line " + line + ": ";
+        return withPlace(line == 0 && file == null ? "" : "line " + line, failure);
+    }
+
+    private AgentException withPlace(String lines, AgentException failure) {
+        String place = file != null ? file + ", " + lines + ": " : lines.isEmpty() || oneLine ? "" : lines + ": ";
         return new AgentException( // the error text may contain table or column names from untrusted files
                 failure.kind(),
                 failure.code(),

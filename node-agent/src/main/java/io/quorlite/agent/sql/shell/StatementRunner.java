@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs statements and streams their results. Not thread-safe, except for {@link #cancel}. */
 final class StatementRunner {
+    private static final String MERGED = "\"merged inserts\"";
+
     /** The number of rows between checks for a closed output pipe. */
     private static final int OUTPUT_CHECK_ROWS = 1_000;
 
@@ -59,19 +61,28 @@ final class StatementRunner {
         }
     }
 
-    /** Runs a statement in an open transaction. Returns false if it has failed, and the transaction can continue. */
+    /**
+     * Runs a statement in an open transaction. Returns false if it has failed and was undone, so that the transaction
+     * can continue. SQLite undoes a statement only after the errors that it has foreseen, so this method uses a
+     * savepoint.
+     */
     boolean tryWrite(String sql) throws SQLException {
         try (Statement statement = database.connection().createStatement()) {
             running.set(statement);
-            statement.execute(sql);
-            return true;
-        } catch (SQLException e) {
-            if (SqlErrors.exitCode(String.valueOf(e.getSQLState())) == ErrorKind.USAGE
-                    && database.connection().unwrap(Session.class).inTransaction()
-                    && !Condition.CANCELLED.sqlState().equals(e.getSQLState())) {
+            statement.execute("SAVEPOINT " + MERGED);
+            try {
+                statement.execute(sql);
+            } catch (SQLException e) {
+                if (SqlErrors.exitCode(String.valueOf(e.getSQLState())) != ErrorKind.USAGE
+                        || !database.connection().unwrap(Session.class).inTransaction()
+                        || Condition.CANCELLED.sqlState().equals(e.getSQLState())) {
+                    throw e;
+                }
+                statement.execute("ROLLBACK TO " + MERGED + "; RELEASE " + MERGED);
                 return false;
             }
-            throw e;
+            statement.execute("RELEASE " + MERGED);
+            return true;
         } finally {
             running.set(null);
         }

@@ -1,13 +1,18 @@
 package io.quorlite.agent.cli.data;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorlite.agent.sql.shell.Mode;
 import io.quorlite.agent.sql.shell.Shell;
 import io.quorlite.agent.sql.shell.ShellSettings;
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.jdbc.session.Session;
 import io.quorlite.node.internal.support.error.AgentException;
+import java.io.ByteArrayInputStream;
+import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.lang.reflect.Proxy;
@@ -15,9 +20,12 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -95,15 +103,13 @@ class ScriptInsertsTest {
     private static String outcome(Connection connection, String script) throws Exception {
         StringWriter out = new StringWriter();
         try (ClusterDatabase database = new ClusterDatabase(connection, () -> connection)) {
-            Shell shell = new Shell(
-                    database, new PrintWriter(out, true), ShellSettings.forPipe(Mode.CSV, false), () -> false);
+            Shell shell = shell(database, out);
             try {
                 shell.run(script);
             } catch (AgentException e) {
                 out.append(e.getMessage().replaceFirst("(?s):.*", "\n"));
             }
-            new Shell(database, new PrintWriter(out, true), ShellSettings.forPipe(Mode.CSV, false), () -> false)
-                    .run("SELECT typeof(b), * FROM t;");
+            shell(database, out).run("SELECT typeof(b), * FROM t;");
         }
         return out.toString();
     }
@@ -156,5 +162,69 @@ class ScriptInsertsTest {
                 .asString()
                 .endsWith("9992");
         assertThat(statements.get()).isLessThan(2_500);
+    }
+
+    @Test
+    void failedRowOfAStrictTableLeavesEachEarlierRowOnce() throws Exception {
+        String script = "CREATE TABLE t(a INT, b INT) STRICT;\nBEGIN;\n" + "INSERT INTO t VALUES(1,2);\n".repeat(11)
+                + "INSERT INTO t VALUES(1,'x');\n" + "INSERT INTO t VALUES(1,2);\n".repeat(10);
+
+        assertThat(outcome(replicated("strict"), script)).isEqualTo("line 14\n" + "integer,1,2\n".repeat(11));
+    }
+
+    @Test
+    void invalidRowGetsItsOwnError() throws Exception {
+        try (Connection connection = replicated("invalid");
+                Statement statement = connection.createStatement()) {
+            assertThatThrownBy(() -> statement.execute("INSERT INTO missing VALUES(1 2)"))
+                    .hasMessageContaining("syntax error");
+        }
+    }
+
+    @Test
+    void interruptionBetweenWaitingStatementsPreventsTheCommit() throws Exception {
+        Connection connection = replicated("interrupted");
+        AtomicReference<Shell> shell = new AtomicReference<>();
+        AtomicInteger statements = new AtomicInteger();
+        Connection interrupting = (Connection) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {Connection.class}, (proxy, method, arguments) -> {
+                    if (method.getName().equals("createStatement") && statements.incrementAndGet() == 20) {
+                        shell.get().cancel();
+                    }
+                    return method.invoke(connection, arguments);
+                });
+        String script = "CREATE TABLE t(a UNIQUE ON CONFLICT IGNORE);\nBEGIN;\n"
+                + "INSERT INTO t VALUES(1);\n".repeat(50) + "COMMIT;";
+
+        try (ClusterDatabase database = new ClusterDatabase(interrupting, () -> interrupting)) {
+            shell.set(shell(database, new StringWriter()));
+            assertThatThrownBy(() -> shell.get().run(script)).hasMessageContaining("interrupted");
+            assertThat(connection.unwrap(Session.class).inTransaction()).isTrue();
+        }
+    }
+
+    @Test
+    void statementsRunBeforeTheShellWaitsForTheRestOfALine() throws Exception {
+        byte[] written = "CREATE TABLE t(a UNIQUE);\nBEGIN;\nINSERT INTO t VALUES(1);\nINSERT INTO t VALUES(1);\nINS"
+                .getBytes(UTF_8);
+        AtomicBoolean waited = new AtomicBoolean();
+        InputStream pipe = new ByteArrayInputStream(written) {
+            @Override
+            public synchronized int read(byte[] buffer, int offset, int length) {
+                waited.compareAndSet(false, available() == 0);
+                return super.read(buffer, offset, length);
+            }
+        };
+        Connection connection = replicated("pipe");
+
+        try (ClusterDatabase database = new ClusterDatabase(connection, () -> connection)) {
+            assertThatThrownBy(() -> shell(database, new StringWriter()).run(pipe, "UTF-8"))
+                    .hasMessageStartingWith("line 4");
+        }
+        assertThat(waited).isFalse();
+    }
+
+    private static Shell shell(ClusterDatabase database, StringWriter out) {
+        return new Shell(database, new PrintWriter(out, true), ShellSettings.forPipe(Mode.CSV, false), () -> false);
     }
 }

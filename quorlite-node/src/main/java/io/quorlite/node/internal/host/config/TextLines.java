@@ -54,6 +54,7 @@ public final class TextLines implements Closeable {
     private final char[] buffer = new char[8_192];
     private Charset charset;
     private @Nullable Reader reader;
+    private Runnable beforeWaiting = () -> {};
     private int position;
     private int limit;
     private int line;
@@ -105,9 +106,9 @@ public final class TextLines implements Closeable {
         return text.isEmpty() ? null : checked(text.toString());
     }
 
-    /** Returns whether input is available, so that {@link #next} will probably not wait for a slow writer of a pipe. */
-    public boolean isReady() throws IOException {
-        return position < limit || in.available() > 0;
+    /** Sets an action that runs whenever {@link #next} may have to wait for the writer of a pipe. */
+    public void beforeWaiting(Runnable action) {
+        beforeWaiting = action;
     }
 
     private int peek() throws IOException {
@@ -115,6 +116,9 @@ public final class TextLines implements Closeable {
             reader = open();
         }
         if (position == limit && limit >= 0) {
+            if (!reader.ready()) {
+                beforeWaiting.run();
+            }
             limit = reader.read(buffer);
             position = 0;
         }
