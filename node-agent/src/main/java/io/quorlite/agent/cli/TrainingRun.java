@@ -31,6 +31,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * The training run for the JVM's CDS archive or AOT cache. It runs a standalone node with a client, then a cluster, so
@@ -216,10 +217,35 @@ final class TrainingRun {
         if (rounds > 0) {
             // Add a third voter, so that the training also covers entries that commit before every follower has
             // acknowledged them.
-            call(List.of(first, second, join(first, "third")), rounds, "--pki=" + new DataFolder(first.data()).pki());
+            List<Host> voters = List.of(first, second, join(first, "third"));
+            String pki = "--pki=" + new DataFolder(first.data()).pki();
+            call(voters, rounds, pki);
+            whileLeaderMoves(first, () -> call(voters, rounds / STANDALONE_ROUNDS_DIVISOR, pki));
         }
         if (!recordOnlyNodes) {
             runStatusCommands(second);
+        }
+    }
+
+    /**
+     * Runs a workload during leadership transfers, so that no class has to be loaded while writes wait for a leader.
+     */
+    private void whileLeaderMoves(Host member, Runnable workload) throws InterruptedException {
+        AtomicBoolean done = new AtomicBoolean();
+        Thread mover = DaemonThreads.start("move-leader", () -> {
+            while (!done.get()) {
+                execute(
+                        new StringWriter(),
+                        "move-leader",
+                        "--data-dir",
+                        member.data().toString());
+            }
+        });
+        try {
+            workload.run();
+        } finally {
+            done.set(true);
+            mover.join();
         }
     }
 

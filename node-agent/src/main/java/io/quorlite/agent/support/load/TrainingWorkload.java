@@ -44,6 +44,7 @@ public final class TrainingWorkload {
     private static final int ROUNDS_PER_DELETE = 13;
     private static final int ROUNDS_PER_LIST = 17;
     private static final int ROUNDS_PER_PUT = 19;
+    private static final int ROUNDS_PER_CONNECTION = 23;
 
     /**
      * One failure is tolerated per this many rounds, because an election or a timeout on a busy build host does not
@@ -148,6 +149,13 @@ public final class TrainingWorkload {
             for (int round = 0; round < rounds; round++) {
                 int number = round;
                 inFlight.add(clients.submit(() -> round(nodes.get(number % nodes.size()), number)));
+                if (round % ROUNDS_PER_CONNECTION == 0) {
+                    inFlight.add(clients.submit(() -> {
+                        try (LoadGenerator newcomer = connect(ports.get(number % ports.size()), pki, CALL_TIMEOUT)) {
+                            return newcomer.get(key(0));
+                        }
+                    }));
+                }
                 if (round % CYCLE_ROUNDS < SEQUENTIAL_ROUNDS || round == rounds - 1) {
                     failuresLeft = await(inFlight, failuresLeft);
                     inFlight.clear();
