@@ -1,6 +1,7 @@
 package io.quorlite.agent.cli.data;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -107,7 +108,7 @@ class ScriptInsertsTest {
             try {
                 shell.run(script);
             } catch (AgentException e) {
-                out.append(e.getMessage().replaceFirst("(?s):.*", "\n"));
+                out.append(String.valueOf(e.getMessage()).replaceFirst("(?s):.*", "\n"));
             }
             shell(database, out).run("SELECT typeof(b), * FROM t;");
         }
@@ -189,7 +190,7 @@ class ScriptInsertsTest {
         Connection interrupting = (Connection) Proxy.newProxyInstance(
                 getClass().getClassLoader(), new Class<?>[] {Connection.class}, (proxy, method, arguments) -> {
                     if (method.getName().equals("createStatement") && statements.incrementAndGet() == 20) {
-                        shell.get().cancel();
+                        requireNonNull(shell.get()).cancel();
                     }
                     return method.invoke(connection, arguments);
                 });
@@ -198,7 +199,7 @@ class ScriptInsertsTest {
 
         try (ClusterDatabase database = new ClusterDatabase(interrupting, () -> interrupting)) {
             shell.set(shell(database, new StringWriter()));
-            assertThatThrownBy(() -> shell.get().run(script)).hasMessageContaining("interrupted");
+            assertThatThrownBy(() -> requireNonNull(shell.get()).run(script)).hasMessageContaining("interrupted");
             assertThat(connection.unwrap(Session.class).inTransaction()).isTrue();
         }
     }
