@@ -172,7 +172,7 @@ class ArchitectureTest {
     private static final String WRITE_NO_STATE = """
             WarmUpCommand InspectCommand DownloadedBackup SegmentDownloads StagedFile TimelineReplay SnapshotArchive StartNotice
             EtcdCommand HttpPeers TemporaryDirectory TemporaryStart RunFiles AgentHosting FileReader SqliteFile TerminalPrompt HostChecks
-            Downloads Uploads UpgradeStateFile RotatingLog
+            Downloads Uploads UpgradeStateFile RotatingLog TrainingRun
             """;
 
     /** Classes with their own order of syncs, mostly for files that are too large to replace as a whole. */

@@ -14,8 +14,8 @@ import java.sql.Statement;
  * Starts an embedded database in a new directory and runs one query. {@code benchmarks/bin/everyday} times this
  * process.
  */
-public final class EmbeddedStart {
-    private EmbeddedStart() {}
+public final class StartAndQuery {
+    private StartAndQuery() {}
 
     /** Takes the system, {@code quorlite} or {@code h2}, and an absolute directory. */
     public static void main(String[] arguments) throws IOException, SQLException {
