@@ -237,6 +237,11 @@ class UploadLoopTest {
         await("a later base backup", () -> uploads.recordedBaseIndex(store) > before);
         ChainLink kept = newestBase();
         assertThat(uploads.chains().bases()).hasSizeGreaterThan(1);
+        // Pruning keeps the older base backup until the segments have reached the newer one.
+        await(
+                "a segment that reaches the base backup",
+                () -> uploads.chains().segments().stream()
+                        .anyMatch(segment -> segment.lastIndex() >= kept.lastIndex()));
 
         uploads.target("n1").set(Fault.FULL);
         put(store, "third", "1");
