@@ -60,6 +60,9 @@ final class TrainingRun {
      */
     private static final int STANDALONE_ROUNDS_DIVISOR = 20;
 
+    /** The cluster serves its number of rounds divided by this value again, during leadership transfers. */
+    private static final int TRANSFER_ROUNDS_DIVISOR = 20;
+
     private final Path directory;
     private final boolean recordOnlyNodes;
     private final PrintWriter err;
@@ -220,16 +223,14 @@ final class TrainingRun {
             List<Host> voters = List.of(first, second, join(first, "third"));
             String pki = "--pki=" + new DataFolder(first.data()).pki();
             call(voters, rounds, pki);
-            whileLeaderMoves(first, () -> call(voters, rounds / STANDALONE_ROUNDS_DIVISOR, pki));
+            whileLeaderMoves(first, () -> call(voters, rounds / TRANSFER_ROUNDS_DIVISOR, pki));
         }
         if (!recordOnlyNodes) {
             runStatusCommands(second);
         }
     }
 
-    /**
-     * Runs a workload during leadership transfers, so that no class has to be loaded while writes wait for a leader.
-     */
+    /** Runs a workload during leadership transfers. A node would otherwise load their classes while writes wait. */
     private void whileLeaderMoves(Host member, Runnable workload) throws InterruptedException {
         AtomicBoolean done = new AtomicBoolean();
         Thread mover = DaemonThreads.start("move-leader", () -> {

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs statements and streams their results. Not thread-safe, except for {@link #cancel}. */
 final class StatementRunner {
+    /** The savepoint that undoes a failed statement of {@link MergedInserts}. */
     private static final String MERGED = "\"merged inserts\"";
 
     /** The number of rows between checks for a closed output pipe. */
@@ -63,8 +64,7 @@ final class StatementRunner {
 
     /**
      * Runs a statement in an open transaction. Returns false if it has failed and was undone, so that the transaction
-     * can continue. SQLite undoes a statement only after the errors that it has foreseen, so this method uses a
-     * savepoint.
+     * can continue. The caller then repeats the rows, so a savepoint ensures that none of them remains.
      */
     boolean tryWrite(String sql) throws SQLException {
         try (Statement statement = database.connection().createStatement()) {

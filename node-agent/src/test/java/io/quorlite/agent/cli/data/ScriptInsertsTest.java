@@ -174,6 +174,44 @@ class ScriptInsertsTest {
     }
 
     @Test
+    void errorThatEndsAMergedStatementNamesItsLinesAndPreventsTheCommit() throws Exception {
+        Connection connection = replicated("full");
+        String script = "CREATE TABLE t(a, b);\nBEGIN;\n" + "INSERT INTO t VALUES(1,2);\n".repeat(20) + "COMMIT;";
+
+        assertThat(outcome(failingAfterMergedRows(connection, "53100"), script)).startsWith("lines 3 to 21\n");
+        assertThat(outcome(replicated("full"), "")).isEmpty();
+    }
+
+    @Test
+    void rowsThatAFailedMergedStatementLeavesAreNotInsertedTwice() throws Exception {
+        String script = "CREATE TABLE t(a, b);\nBEGIN;\n" + "INSERT INTO t VALUES(1,2);\n".repeat(20) + "COMMIT;";
+
+        assertThat(outcome(failingAfterMergedRows(replicated("partial"), "22018"), script))
+                .isEqualTo("integer,1,2\n".repeat(20));
+    }
+
+    /** Returns a connection on which a statement with several rows inserts them, and then fails. */
+    private static Connection failingAfterMergedRows(Connection connection, String sqlState) {
+        ClassLoader loader = ScriptInsertsTest.class.getClassLoader();
+        return (Connection) Proxy.newProxyInstance(
+                loader, new Class<?>[] {Connection.class}, (proxy, method, arguments) -> {
+                    Object made = method.invoke(connection, arguments);
+                    if (!method.getName().equals("createStatement")) {
+                        return made;
+                    }
+                    return Proxy.newProxyInstance(
+                            loader, new Class<?>[] {Statement.class}, (statement, call, values) -> {
+                                Object result = call.invoke(made, values);
+                                if (call.getName().equals("execute")
+                                        && values[0].toString().contains("),(")) {
+                                    throw new SQLException("injected", sqlState);
+                                }
+                                return result;
+                            });
+                });
+    }
+
+    @Test
     void invalidRowGetsItsOwnError() throws Exception {
         try (Connection connection = replicated("invalid");
                 Statement statement = connection.createStatement()) {
