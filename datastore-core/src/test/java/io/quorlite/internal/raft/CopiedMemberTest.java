@@ -264,6 +264,8 @@ class CopiedMemberTest {
             trio.start(1);
         } catch (IOException stoppedWhileStarting) {
             assertThat(stoppedWhileStarting).hasStackTraceContaining("has lost committed writes");
+            trio.replica(1).fatal = null;
+            return; // the start throws an early error instead of reporting it to the replica
         }
 
         // If an election has needed a second round, member 1 may have the higher term, and then the others stop.
