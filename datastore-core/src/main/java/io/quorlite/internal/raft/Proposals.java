@@ -23,7 +23,6 @@ import io.quorlite.sofajraft.Status;
 import io.quorlite.sofajraft.entity.Task;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,18 +77,18 @@ final class Proposals {
      * Handles a proposal that a follower forwarded to this member as the leader. Runs on a network event loop and does
      * not block, because SOFAJRaft rejects proposals if its queue is full.
      */
-    void proposeFor(byte[] request, PeerReply reply) {
-        if (request.length <= Long.BYTES) {
+    void proposeFor(PeerReply reply, ByteBuf request) {
+        if (request.readableBytes() <= Long.BYTES) {
             reply.fail("the forwarded proposal contains no entry");
             return;
         }
-        long term = ByteBuffer.wrap(request).getLong();
+        long term = request.readLong();
         Leadership.View view = leadership.view();
         if (!view.leading() || view.term() != term) {
             reply.send(PeerResponse.failed(Outcome.REFUSED, notLeader("of term " + term)));
             return;
         }
-        byte[] entry = Arrays.copyOfRange(request, Long.BYTES, request.length);
+        byte[] entry = ByteBufUtil.getBytes(request);
         if (entry.length > entryBytesMax) {
             reply.send(PeerResponse.failed(
                     Outcome.REFUSED,
@@ -125,15 +124,22 @@ final class Proposals {
             listener.refused(overloaded());
             return;
         }
-        byte[] request = ByteBuffer.allocate(Long.BYTES + entry.length)
-                .putLong(leader.term())
-                .put(entry)
-                .array();
+        FrameBody request = new FrameBody() {
+            @Override
+            public int bytes() {
+                return Long.BYTES + entry.length;
+            }
+
+            @Override
+            public void write(ByteBuf out) {
+                out.writeLong(leader.term()).writeBytes(entry);
+            }
+        };
         listener.sent(leader.term());
         to.call(
                 leader.leaderId(),
                 PeerKinds.PROPOSE,
-                FrameBody.of(request),
+                request,
                 forwardTimeout.toNanos(),
                 new ForwardListener(forwarded.add(entry), listener));
     }

@@ -373,7 +373,7 @@ final class RaftMember {
     }
 
     private void listen(PeerTransport peers) throws IOException {
-        peers.handle(PeerKinds.PROPOSE, (from, request, reply) -> proposals.proposeFor(request, reply));
+        peers.handleOnEventLoop(PeerKinds.PROPOSE, proposals::proposeFor);
         peers.handle(PeerKinds.BARRIER, barriers::handleReadIndexRequest);
         peers.handle(PeerKinds.LEADER_REQUEST, (from, question, reply) -> leaderRequests.handle(question, reply));
         peers.handle(PeerKinds.ANNOUNCE_ADDRESS, this::announced, timer);

@@ -1,11 +1,13 @@
 package io.quorlite.internal.raft.jraft;
 
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
+import io.grpc.netty.shaded.io.netty.buffer.ByteBufUtil;
 import io.quorlite.internal.raft.transport.FrameBody;
 import io.quorlite.sofajraft.protobuf.CodedInputStream;
 import io.quorlite.sofajraft.protobuf.CodedOutputStream;
 import io.quorlite.sofajraft.protobuf.InvalidProtocolBufferException;
 import io.quorlite.sofajraft.protobuf.Message;
+import io.quorlite.sofajraft.protobuf.UnsafeByteOperations;
 import io.quorlite.sofajraft.rpc.RpcRequests.AppendEntriesRequest;
 import io.quorlite.sofajraft.rpc.RpcRequests.ErrorResponse;
 import io.quorlite.sofajraft.rpc.RpcRequests.RequestVoteRequest;
@@ -83,8 +85,11 @@ final class ProtoBody implements FrameBody {
                 payload.readUnsignedByte() == ERROR ? ErrorResponse.getDefaultInstance() : kind.response(), payload);
     }
 
-    /** Parses a message. Its bytes are copied, so it stays valid after the buffer is released. */
+    /** Parses a message that stays valid after the buffer is released. Its fields share one copy of the bytes. */
     private static Message parse(Message empty, ByteBuf payload) throws InvalidProtocolBufferException {
-        return empty.getParserForType().parseFrom(CodedInputStream.newInstance(payload.nioBuffer()));
+        CodedInputStream copy =
+                UnsafeByteOperations.unsafeWrap(ByteBufUtil.getBytes(payload)).newCodedInput();
+        copy.enableAliasing(true);
+        return empty.getParserForType().parseFrom(copy);
     }
 }
