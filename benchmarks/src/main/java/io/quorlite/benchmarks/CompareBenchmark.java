@@ -9,6 +9,7 @@ import io.quorlite.benchmarks.report.BenchmarkEnvironment;
 import io.quorlite.benchmarks.report.MarkdownTable;
 import io.quorlite.benchmarks.report.Reports;
 import io.quorlite.benchmarks.rows.Row;
+import io.quorlite.benchmarks.servers.LauncherOption;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -23,6 +24,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -94,11 +96,8 @@ public final class CompareBenchmark implements Callable<Integer> {
     @Option(names = "--default-etcd", hidden = true)
     private @Nullable Path defaultEtcd;
 
-    @Option(
-            names = "--node-agent",
-            description = "Sets the node-agent launcher to measure, for example from an unpacked release archive"
-                    + " (default: this checkout's).")
-    private @Nullable Path nodeAgent;
+    @Mixin
+    private final LauncherOption nodeAgent = new LauncherOption();
 
     @Option(
             names = "--pairs",
@@ -178,7 +177,7 @@ public final class CompareBenchmark implements Callable<Integer> {
     }
 
     private Path launcher() {
-        return nodeAgent == null ? root.resolve("node-agent/bin/node-agent") : nodeAgent;
+        return nodeAgent.in(root);
     }
 
     private ParseResult arguments() {
@@ -236,8 +235,7 @@ public final class CompareBenchmark implements Callable<Integer> {
                 .filter(name -> System.getenv(name) != null)
                 .map(name -> name + "='" + System.getenv(name) + "' ")
                 .collect(Collectors.joining());
-        String common =
-                variables + "compare" + (nodeAgent == null ? "" : " --node-agent " + nodeAgent) + " --pairs " + pairs;
+        String common = variables + "compare" + nodeAgent.option() + " --pairs " + pairs;
         return common + " --scenario " + scenario
                 + (hasLargeData() ? " --members " + members + " --keys " + keys + " --value-bytes " + valueBytes : "")
                 + (isWear() ? " --minutes " + minutes : "");

@@ -1,5 +1,6 @@
 package io.quorlite.benchmarks.failover;
 
+import io.quorlite.benchmarks.servers.LauncherOption;
 import io.quorlite.benchmarks.servers.ServerGroup;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,6 +10,7 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
@@ -31,6 +33,9 @@ public final class LeaderKill implements Callable<Integer> {
             description = "Sets the etcd executable to measure (default: Debian's, which .ci/install-etcd unpacks).")
     private @Nullable Path etcd;
 
+    @Mixin
+    private final LauncherOption launcher = new LauncherOption();
+
     @Option(names = "--default-etcd", hidden = true)
     private @Nullable Path defaultEtcd;
 
@@ -49,8 +54,8 @@ public final class LeaderKill implements Callable<Integer> {
         Path data = root.resolve(
                 "benchmarks/target/leader-kill-" + ProcessHandle.current().pid());
         List<ServerGroup> groups = new ArrayList<>();
-        Path launcher = root.resolve("node-agent/bin/node-agent");
-        groups.add(new ServerGroup(ServerGroup.Kind.QUORLITE, launcher, data.resolve("quorlite"), MEMBERS, List.of()));
+        groups.add(new ServerGroup(
+                ServerGroup.Kind.QUORLITE, launcher.in(root), data.resolve("quorlite"), MEMBERS, List.of()));
         Path other = etcd != null ? etcd : defaultEtcd;
         if (other != null) {
             groups.add(new ServerGroup(ServerGroup.Kind.ETCD, other, data.resolve("etcd"), MEMBERS, List.of()));

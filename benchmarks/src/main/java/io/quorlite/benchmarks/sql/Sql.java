@@ -3,6 +3,7 @@ package io.quorlite.benchmarks.sql;
 import io.quorlite.benchmarks.report.BenchmarkEnvironment;
 import io.quorlite.benchmarks.report.JsonReport;
 import io.quorlite.benchmarks.report.JsonReport.SampleView;
+import io.quorlite.benchmarks.servers.LauncherOption;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +16,7 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
@@ -27,6 +29,9 @@ import picocli.CommandLine.Option;
 public final class Sql implements Callable<Integer> {
     @Option(names = "--root", required = true, hidden = true)
     private Path root = Path.of(".");
+
+    @Mixin
+    private final LauncherOption launcher = new LauncherOption();
 
     @Option(
             names = "--dqlite",
@@ -99,15 +104,8 @@ public final class Sql implements Callable<Integer> {
                 ? root.resolve(
                         "benchmarks/target/sql-" + ProcessHandle.current().pid())
                 : directory;
-        SqlSettings settings = new SqlSettings(
-                root.resolve("node-agent/bin/node-agent"),
-                dqlite,
-                data,
-                rows,
-                pairs,
-                seconds,
-                warmUpSeconds,
-                updateSeconds);
+        SqlSettings settings =
+                new SqlSettings(launcher.in(root), dqlite, data, rows, pairs, seconds, warmUpSeconds, updateSeconds);
         BenchmarkEnvironment circumstances = BenchmarkEnvironment.now(commandLine(), "");
         List<SqlRow> seen = new ArrayList<>();
         Files.createDirectories(data);
@@ -163,7 +161,7 @@ public final class Sql implements Callable<Integer> {
 
     private String commandLine() {
         return String.format(
-                "sql --rows '%s' --pairs %d --seconds %s --warm-up %s --update-seconds %s",
-                String.join(";", rows), pairs, seconds, warmUpSeconds, updateSeconds);
+                "sql%s --rows '%s' --pairs %d --seconds %s --warm-up %s --update-seconds %s",
+                launcher.option(), String.join(";", rows), pairs, seconds, warmUpSeconds, updateSeconds);
     }
 }
