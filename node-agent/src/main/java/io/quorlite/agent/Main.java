@@ -15,12 +15,21 @@ public final class Main {
             List<String> flags = List.of(arguments).subList(1, arguments.length);
             EtcdCommand.nameProcess();
             exit(EtcdCommand.execute(flags, System.getenv(), System.out, System.err));
+        } else {
+            exit(CommandLines.execute(arguments));
         }
-        exit(CommandLines.execute(arguments));
     }
 
+    /**
+     * Returns if that ends the JVM with the right code. {@link System#exit} opens every jar to search for a logger,
+     * which takes a sixth of a short command's time.
+     */
     private static void exit(int code) {
         LogQueue.flush();
-        System.exit(code);
+        if (code != 0
+                || Thread.getAllStackTraces().keySet().stream()
+                        .anyMatch(thread -> !thread.isDaemon() && !thread.equals(Thread.currentThread()))) {
+            System.exit(code);
+        }
     }
 }
