@@ -3,7 +3,6 @@ package io.quorlite.internal.backup;
 import io.quorlite.backup.DamagedBackupException;
 import io.quorlite.internal.support.Sha256;
 import io.quorlite.mvcc.Bytes;
-import java.io.BufferedInputStream;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -30,7 +29,7 @@ public final class BackupChunkReader implements Closeable {
      * @param sha256 the expected hash of those bytes, as {@link BackupFiles#verify} returns it
      */
     public BackupChunkReader(Path file, long bytes, String sha256, int chunkBytes) throws IOException {
-        this.in = new BufferedInputStream(Files.newInputStream(file));
+        this.in = Files.newInputStream(file);
         this.sha256 = sha256;
         this.chunkBytes = chunkBytes;
         this.left = bytes;
@@ -46,10 +45,10 @@ public final class BackupChunkReader implements Closeable {
      * @throws DamagedBackupException if the file has changed since it was verified
      */
     public Bytes next() throws IOException {
-        byte[] chunk = in.readNBytes((int) Math.min(chunkBytes, left));
+        byte[] chunk = new byte[(int) Math.min(chunkBytes, left)];
+        boolean ended = in.readNBytes(chunk, 0, chunk.length) < chunk.length;
         digest.update(chunk);
         left -= chunk.length;
-        boolean ended = chunk.length == 0;
         if (ended || left == 0 && !HexFormat.of().formatHex(digest.digest()).equals(sha256)) {
             throw new DamagedBackupException("the backup file changed while it was being read");
         }

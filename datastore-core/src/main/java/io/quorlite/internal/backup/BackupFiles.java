@@ -22,6 +22,7 @@ import io.quorlite.internal.storage.sqlite.DatabaseFiles;
 import io.quorlite.internal.storage.sqlite.StorageException;
 import io.quorlite.internal.storage.sqlite.Throttle;
 import io.quorlite.internal.support.Loggers;
+import io.quorlite.internal.support.SideTask;
 import io.quorlite.system.SystemRecord;
 import java.io.IOException;
 import java.io.InputStream;
@@ -163,9 +164,23 @@ public final class BackupFiles {
         return verify(file, Throttle.none());
     }
 
-    /** Verifies the checksum and every record of a backup, throttled by {@code throttle}. */
+    /** Verifies the checksum and every record of a backup. Without a throttle, both checks run at the same time. */
     public static Verified verify(Path file, Throttle throttle) throws IOException {
-        String hash = ChecksumTrailer.check(file, throttle);
+        if (!throttle.isNone()) {
+            String hash = ChecksumTrailer.check(file, throttle);
+            return new Verified(verifyRecords(file, throttle), Files.size(file), hash);
+        }
+        ChecksumTrailer.requirePresent(file);
+        SideTask<String, IOException> hash = SideTask.start("checksum", () -> ChecksumTrailer.check(file, throttle));
+        try {
+            return new Verified(verifyRecords(file, throttle), Files.size(file), hash.result());
+        } catch (IOException | RuntimeException e) {
+            var unused = hash.result(); // a wrong checksum explains any other failure
+            throw e;
+        }
+    }
+
+    private static Backup verifyRecords(Path file, Throttle throttle) throws IOException {
         Backup backup = readMetadata(file);
         try {
             StorePosition position = StoreFile.verify(file, throttle).position();
@@ -180,7 +195,7 @@ public final class BackupFiles {
         } catch (StorageException e) {
             throw new DamagedBackupException("the backup's records are corrupt: " + e.getMessage());
         }
-        return new Verified(backup, Files.size(file), hash);
+        return backup;
     }
 
     /**

@@ -9,14 +9,12 @@ import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
 import io.quorlite.internal.storage.sqlite.DatabaseCopies;
 import io.quorlite.internal.storage.sqlite.StorageException;
 import io.quorlite.internal.storage.sqlite.Throttle;
-import io.quorlite.internal.support.DaemonThreads;
+import io.quorlite.internal.support.SideTask;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 
 /** Verifies the integrity of a copy of the key-value database file, such as a snapshot or backup. Stateless. */
 public final class CopyVerifier {
@@ -63,20 +61,16 @@ public final class CopyVerifier {
             checkTrees(copy, throttle);
             return metadata;
         }
-        CompletableFuture<Void> trees = CompletableFuture.runAsync(
-                () -> checkTrees(copy, throttle), task -> DaemonThreads.start("check-trees", task));
+        SideTask<CopiedDatabase, RuntimeException> trees = SideTask.start("check-trees", () -> {
+            checkTrees(copy, throttle);
+            return metadata;
+        });
         try {
             verifyRows(copy, throttle, rows);
         } finally {
-            var unused = trees.handle((done, failure) -> true)
-                    .join(); // wait even on failure: the caller may then change the file
+            trees.await(); // even on failure: the caller may then change the file
         }
-        try {
-            trees.join();
-        } catch (CompletionException e) {
-            throw e.getCause() instanceof RuntimeException finding ? finding : e;
-        }
-        return metadata;
+        return trees.result();
     }
 
     private static void verifyRows(Path copy, Throttle throttle, HeadScan.Visitor rows) {

@@ -21,7 +21,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** Receives files from a node's admin API. Stateless. */
 public final class Downloads {
-    private static final int BUFFER_BYTES = 1 << 16;
+    private static final int BUFFER_BYTES = 1 << 20;
 
     private Downloads() {}
 
@@ -71,8 +71,8 @@ public final class Downloads {
         byte[] buffer = new byte[BUFFER_BYTES];
         long received = 0;
         while (received < length) {
-            int read = body.read(buffer, 0, (int) Math.min(buffer.length, length - received));
-            if (read < 0) {
+            int read = body.readNBytes(buffer, 0, (int) Math.min(buffer.length, length - received));
+            if (read == 0) {
                 throw new EOFException("the download ended prematurely after " + Sizes.format(received));
             }
             write(out, buffer, read);

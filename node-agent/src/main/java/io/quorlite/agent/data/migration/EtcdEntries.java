@@ -6,15 +6,13 @@ import io.grpc.StatusRuntimeException;
 import io.quorlite.agent.data.keys.KeyReader;
 import io.quorlite.etcd.proto.rpc.RangeRequest;
 import io.quorlite.etcd.proto.rpc.RangeResponse;
-import io.quorlite.internal.support.DaemonThreads;
+import io.quorlite.internal.support.SideTask;
 import io.quorlite.mvcc.KeyRange;
 import io.quorlite.mvcc.KeyValue;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ErrorKind;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,7 +33,7 @@ final class EtcdEntries implements KeyReader {
     private final KeyRange range;
     private @Nullable ByteString last;
     private int limit = 50;
-    private @Nullable CompletableFuture<RangeResponse> ahead; // its thread owns last and limit
+    private @Nullable SideTask<RangeResponse, RuntimeException> ahead; // its thread owns last and limit
 
     /** Opens a reader at the store's current revision. */
     EtcdEntries(EtcdConnection etcd, KeyRange range) {
@@ -54,13 +52,9 @@ final class EtcdEntries implements KeyReader {
     @Override
     public @Nullable KeyValue next() {
         while (page.isEmpty() && ahead != null) {
-            CompletableFuture<RangeResponse> requested = ahead;
+            SideTask<RangeResponse, RuntimeException> requested = ahead;
             ahead = null;
-            try {
-                take(requested.join(), revision);
-            } catch (CompletionException e) {
-                throw e.getCause() instanceof RuntimeException failure ? failure : e;
-            }
+            take(requested.result(), revision);
         }
         return page.poll();
     }
@@ -84,8 +78,7 @@ final class EtcdEntries implements KeyReader {
                     ErrorKind.INTERNAL_ERROR, etcd.name() + " reported more keys but returned an empty page");
         }
         if (response.getMore()) {
-            ahead = CompletableFuture.supplyAsync(
-                    () -> etcd.withRetries(() -> range(atRevision)), task -> DaemonThreads.start("next-page", task));
+            ahead = SideTask.start("next-page", () -> etcd.withRetries(() -> range(atRevision)));
         }
     }
 

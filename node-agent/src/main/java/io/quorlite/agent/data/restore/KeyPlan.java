@@ -195,7 +195,8 @@ public final class KeyPlan implements AutoCloseable {
     /** Saves the current state of each key that {@link #write} changes. */
     public void saveTo(UndoWriter undo) throws SQLException, IOException, InterruptedException {
         undo.addPrefixes(scannedPrefixes, etcdPrefixes);
-        diff.forEachChange((id, key, kind) -> undo.addKey(key, diff.change(id).current()));
+        diff.forEachChange((id, key, kind) -> undo.addKey(
+                key, kind == ChangeSummary.Kind.CREATED ? null : diff.change(id).current()));
         undo.addLeases(target);
     }
 

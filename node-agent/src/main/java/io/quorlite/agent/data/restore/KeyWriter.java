@@ -1,6 +1,7 @@
 package io.quorlite.agent.data.restore;
 
 import io.quorlite.agent.data.keys.ComparedKey;
+import io.quorlite.internal.support.SideTask;
 import io.quorlite.mvcc.KeyValue;
 import io.quorlite.node.internal.admin.api.KeyWrite;
 import io.quorlite.node.internal.admin.routes.KeyRestoreRoutes;
@@ -9,8 +10,12 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
-/** Sends the changes of a partial restore to the cluster, in batches and in order. Not thread-safe. */
+/**
+ * Sends the changes of a partial restore to the cluster, in batches and in order. The caller fills the next batch while
+ * the node writes one. Not thread-safe.
+ */
 public final class KeyWriter {
     /** The size at which a batch is sent, in characters of keys and values. A larger write is sent alone. */
     private static final int BATCH_CHARS = 1 << 20;
@@ -19,7 +24,9 @@ public final class KeyWriter {
 
     private final RestoreTarget target;
     private final LongConsumer progress;
-    private final List<KeyWrite> batch = new ArrayList<>();
+    private List<KeyWrite> batch = new ArrayList<>();
+    private List<KeyWrite> sending = List.of();
+    private @Nullable SideTask<KeyRestoreRoutes.Skipped, InterruptedException> request;
     private final List<String> conflictKeys = new ArrayList<>();
     private final List<String> tooLargeKeys = new ArrayList<>();
     private long batchChars;
@@ -72,24 +79,36 @@ public final class KeyWriter {
         if (batch.isEmpty()) {
             return;
         }
-        KeyRestoreRoutes.Skipped skipped = target.write(batch);
+        SideTask.Work<KeyRestoreRoutes.Skipped, InterruptedException> next = target.prepareWrite(batch);
+        awaitRequest();
+        request = SideTask.start("write-keys", next);
+        sending = batch;
+        batch = new ArrayList<>();
+        batchChars = 0;
+    }
+
+    private void awaitRequest() throws InterruptedException {
+        if (request == null) {
+            return;
+        }
+        KeyRestoreRoutes.Skipped skipped = request.result();
+        request = null;
         conflicts += list(skipped.conflicts(), conflictKeys);
         tooLarge += list(skipped.tooLarge(), tooLargeKeys);
-        sent += batch.size();
-        batch.clear();
-        batchChars = 0;
+        sent += sending.size();
     }
 
     private int list(List<Integer> indexes, List<String> keys) {
         indexes.stream()
                 .limit(KEYS_LISTED_MAX - keys.size())
-                .forEach(
-                        index -> keys.add(ChangeTally.shortened(batch.get(index).key())));
+                .forEach(index ->
+                        keys.add(ChangeTally.shortened(sending.get(index).key())));
         return indexes.size();
     }
 
     Outcome finish() throws InterruptedException {
         flush();
+        awaitRequest();
         return new Outcome(
                 sent - conflicts - tooLarge, conflicts, tooLarge, List.copyOf(conflictKeys), List.copyOf(tooLargeKeys));
     }

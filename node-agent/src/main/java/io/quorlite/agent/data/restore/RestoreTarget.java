@@ -2,6 +2,7 @@ package io.quorlite.agent.data.restore;
 
 import io.quorlite.agent.data.keys.KeyReader;
 import io.quorlite.agent.data.keys.NodeKeys;
+import io.quorlite.internal.support.SideTask;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.node.internal.admin.api.KeyWrite;
 import io.quorlite.node.internal.admin.client.AdminClient;
@@ -22,7 +23,7 @@ import java.util.stream.Collectors;
 
 /**
  * The keys of the running cluster, through one node's admin API. Calls are retried while the cluster is busy or has no
- * leader. Not thread-safe.
+ * leader. Thread-safe.
  */
 public final class RestoreTarget {
     private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(60);
@@ -76,7 +77,8 @@ public final class RestoreTarget {
                 .ttlSeconds();
     }
 
-    KeyRestoreRoutes.Skipped write(List<KeyWrite> writes) throws InterruptedException {
+    /** Encodes a request that writes keys, and returns the work of sending it. */
+    SideTask.Work<KeyRestoreRoutes.Skipped, InterruptedException> prepareWrite(List<KeyWrite> writes) {
         byte[] body = Json.write(new KeyRestoreRoutes.Writes(writes)).getBytes(StandardCharsets.UTF_8);
         AdminResponse.Sender sender = new AdminResponse.Sender() {
             @Override
@@ -89,7 +91,7 @@ public final class RestoreTarget {
                 out.write(body);
             }
         };
-        return Json.read(
+        return () -> Json.read(
                 withRetries(() -> node.upload("POST", KeyRestoreRoutes.KEYS, sender, timeout)),
                 KeyRestoreRoutes.Skipped.class);
     }

@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
  */
 public record UndoBackup(String file, String text) {
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(30);
-    private static final long POLL_MILLIS = 100;
+    private static final long POLL_MILLIS = 25;
     private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     /**

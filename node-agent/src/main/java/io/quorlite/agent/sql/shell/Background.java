@@ -1,9 +1,8 @@
 package io.quorlite.agent.sql.shell;
 
-import io.quorlite.internal.support.DaemonThreads;
+import io.quorlite.internal.support.SideTask;
 import java.sql.SQLException;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs one task at a time on a second thread, so that the shell can prepare the next part of a large job meanwhile. Not
@@ -15,34 +14,23 @@ final class Background implements AutoCloseable {
         void run() throws SQLException;
     }
 
-    private CompletableFuture<Void> running = CompletableFuture.completedFuture(null);
+    private @Nullable SideTask<Task, SQLException> running;
 
     /** Waits like {@link #await}, and then starts {@code task}. */
     void start(Task task) throws SQLException {
         await();
-        running = CompletableFuture.runAsync(
-                () -> {
-                    try {
-                        task.run();
-                    } catch (SQLException e) {
-                        throw new CompletionException(e);
-                    }
-                },
-                job -> DaemonThreads.start("shell-background", job));
+        running = SideTask.start("shell-background", () -> {
+            task.run();
+            return task;
+        });
     }
 
     /** Waits for the running task, and throws its failure once. */
     void await() throws SQLException {
-        try {
-            running.join();
-        } catch (CompletionException e) {
-            running = CompletableFuture.completedFuture(null);
-            if (e.getCause() instanceof SQLException failure) {
-                throw failure;
-            } else if (e.getCause() instanceof Error error) {
-                throw error;
-            }
-            throw e.getCause() instanceof RuntimeException failure ? failure : e;
+        SideTask<Task, SQLException> task = running;
+        running = null;
+        if (task != null) {
+            var unused = task.result();
         }
     }
 

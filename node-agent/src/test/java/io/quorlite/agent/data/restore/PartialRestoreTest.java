@@ -292,6 +292,25 @@ class PartialRestoreTest {
     }
 
     @Test
+    void namesTheConflictsOfEachBatchAndKeepsTheOrder() throws Exception {
+        List<String> keys =
+                IntStream.range(1000, 1030).mapToObj(i -> "/batches/" + i).toList();
+        keys.forEach(key -> put(key, "x".repeat(100_000))); // seven keys fill a batch
+        Path backup = backup();
+        keys.forEach(key -> put(key, "2"));
+        List<String> conflicts = List.of(keys.get(0), keys.get(9), keys.get(29));
+
+        try (KeyPlan plan = plan(backup, "/batches/")) {
+            conflicts.forEach(key -> put(key, "3"));
+
+            assertThat(plan.write(sent -> {})).isEqualTo(new KeyWriter.Outcome(27, 3, 0, conflicts, List.of()));
+        }
+
+        assertThat(keys.stream().filter(key -> !conflicts.contains(key)).map(key -> get(key).modRevision()))
+                .isSorted();
+    }
+
+    @Test
     void skipsKeysThatAnotherClientWroteAfterTheComparison() throws Exception {
         String large = "/f/" + "k".repeat(200);
         for (String key : List.of("/f/changed", "/f/deleted", "/f/same-write", "/f/quiet")) {
@@ -465,7 +484,8 @@ class PartialRestoreTest {
                 new KeyWrite(KeyWrite.PUT, "/i/a", 0, "", 0, 0),
                 write.equals("null") ? null : Json.read(write, KeyWrite.class));
 
-        assertThatThrownBy(() -> target().write(writes)).hasMessageStartingWith("The request was rejected");
+        assertThatThrownBy(() -> target().prepareWrite(writes).run())
+                .hasMessageStartingWith("The request was rejected");
         assertThat(values("/i/")).isEmpty();
     }
 

@@ -147,13 +147,9 @@ public final class KeyRestoreRoutes {
             throw malformed("it has " + Files.size(file) + " bytes, and the limit is " + REQUEST_BYTES_MAX);
         }
         String json = new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
-        List<KeyWrite> given = parse(json).writes();
-        if (given == null) {
-            throw malformed("the field writes is missing");
-        }
         List<Write> writes = new ArrayList<>();
-        for (KeyWrite write : given) {
-            if (write == null || write.key() == null || write.key().isEmpty()) {
+        for (KeyWrite write : parse(json).writes()) {
+            if (write.key() == null || write.key().isEmpty()) {
                 throw malformed("a write has no key");
             }
             Bytes key = KeyText.parse(write.key());
@@ -180,9 +176,10 @@ public final class KeyRestoreRoutes {
         return writes;
     }
 
-    /** Parses a request after counting its writes, because a write of three bytes takes about fifty bytes of heap. */
+    /** Counts the writes while it parses them, because a write of three bytes takes about fifty bytes of heap. */
     @SuppressWarnings("deprecation") // setLenient exists in every Gson version that an application may select
     static Writes parse(String json) {
+        List<KeyWrite> writes = null;
         try (JsonReader reader = new JsonReader(new StringReader(json))) {
             reader.setLenient(true); // as in Json.read
             reader.beginObject();
@@ -192,18 +189,29 @@ public final class KeyRestoreRoutes {
                     continue;
                 }
                 reader.beginArray();
-                for (int count = 1; reader.hasNext(); count++) {
-                    if (count > ITEMS_MAX) {
+                writes = new ArrayList<>();
+                while (reader.hasNext()) {
+                    if (writes.size() == ITEMS_MAX) {
                         throw malformed("it has more than " + ITEMS_MAX + " writes");
                     }
-                    reader.skipValue();
+                    if (reader.peek() != JsonToken.BEGIN_OBJECT) {
+                        throw malformed("a write is not a JSON object");
+                    }
+                    writes.add(Json.read(reader, KeyWrite.class));
                 }
                 reader.endArray();
+            }
+            reader.endObject();
+            if (reader.peek() != JsonToken.END_DOCUMENT) {
+                throw malformed("it has more than one JSON value");
             }
         } catch (IOException | IllegalStateException e) {
             throw malformed("it is not a valid JSON object");
         }
-        return Json.read(json, Writes.class);
+        if (writes == null) {
+            throw malformed("the array writes is missing");
+        }
+        return new Writes(writes);
     }
 
     /** Grants each missing lease with its original ID, so that a repeated restore finds its keys unchanged. */

@@ -3,6 +3,8 @@ package io.quorlite.node.internal.admin.routes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorlite.node.internal.support.error.AgentException;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class KeyRestoreRoutesTest {
@@ -17,6 +19,15 @@ class KeyRestoreRoutesTest {
     @Test
     void rejectsTooManyWritesBeforeReadingTheRest() {
         assertThatThrownBy(() -> KeyRestoreRoutes.parse(FULL + ",{},{")).hasMessageContaining("more than 1000 writes");
+    }
+
+    @Test
+    void rejectsAnythingButOneObjectWithAnArrayOfWrites() {
+        for (String json : List.of("{}", "{\"writes\":1}", "{\"writes\":[null]}", "{\"writes\":[1]}", FULL + "]}{}")) {
+            assertThatThrownBy(() -> KeyRestoreRoutes.parse(json))
+                    .isInstanceOfSatisfying(
+                            AgentException.class, e -> assertThat(e.code()).isEqualTo("MALFORMED"));
+        }
     }
 
     @Test
