@@ -24,15 +24,15 @@ final class MergedInserts {
     private static final int CHARS_MAX = 128 << 10;
 
     /**
-     * Finds what could tell one statement from several: a trigger, or an enforced foreign key to the same table. It
-     * also finds a view, a virtual table and a missing table. Its second column is the table's definition.
+     * Finds what could tell one statement from several: a trigger, or an enforced foreign key. It also finds a view, a
+     * virtual table and a missing table. Its second column is the table's definition.
      */
     private static final String NEEDS_SINGLE_ROWS = """
         WITH entry AS (SELECT type, sql FROM sqlite_schema WHERE tbl_name = ?1 COLLATE NOCASE
           UNION ALL SELECT type, sql FROM sqlite_temp_schema WHERE tbl_name = ?1 COLLATE NOCASE)
         SELECT (SELECT count(*) FROM entry WHERE type = 'table') <> 1
           OR EXISTS(SELECT 1 FROM entry WHERE type IN ('trigger', 'view') OR sql LIKE 'CREATE VIRTUAL%')
-          OR (?2 AND EXISTS(SELECT 1 FROM pragma_foreign_key_list(?1) WHERE "table" = ?1 COLLATE NOCASE)),
+          OR (?2 AND EXISTS(SELECT 1 FROM pragma_foreign_key_list(?1))),
           (SELECT sql FROM entry WHERE type = 'table')""";
 
     /** The functions whose results a column's default could take from the previous statement. */

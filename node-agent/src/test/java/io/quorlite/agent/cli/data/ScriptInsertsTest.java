@@ -27,6 +27,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -163,6 +164,22 @@ class ScriptInsertsTest {
                 .asString()
                 .endsWith("9992");
         assertThat(statements.get()).isLessThan(2_500);
+    }
+
+    /** In one statement, a row that adopts an orphan cancels another row's violation. */
+    @Test
+    void rowWithoutAParentFailsAlthoughALaterRowAdoptsAnOrphan() throws Exception {
+        String script = """
+                PRAGMA foreign_keys=OFF;
+                CREATE TABLE p(id INTEGER PRIMARY KEY); CREATE TABLE t(a INTEGER PRIMARY KEY, b REFERENCES p);
+                CREATE TABLE c(t REFERENCES t); INSERT INTO p VALUES(1); INSERT INTO c VALUES(5);
+                PRAGMA foreign_keys=ON; BEGIN;
+                """
+                + IntStream.rangeClosed(1, 12)
+                        .mapToObj(row -> "INSERT INTO t VALUES(" + row + "," + (row == 3 ? 99 : 1) + ");\n")
+                        .collect(Collectors.joining());
+
+        assertThat(outcome(replicated("orphan"), script)).isEqualTo("line 7\ninteger,1,1\ninteger,2,1\n");
     }
 
     @Test
