@@ -16,6 +16,8 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpVersion;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.LastHttpContent;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.QueryStringDecoder;
 import io.grpc.netty.shaded.io.netty.util.ReferenceCountUtil;
+import io.quorlite.node.internal.support.error.AgentException;
+import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.error.ErrorTranslator;
 import io.quorlite.node.internal.support.http.ErrorReply;
 import io.quorlite.server.internal.access.OperationGroup;
@@ -131,7 +133,9 @@ final class UploadHandler extends ChannelInboundHandlerAdapter {
             });
         } catch (RejectedExecutionException e) {
             chunks.forEach(ReferenceCountUtil::release);
-            reject(ctx, e);
+            reject(
+                    ctx,
+                    new AgentException(ErrorKind.UNREACHABLE, "BUSY", "the node is busy or stopping; try again", ""));
         }
     }
 
