@@ -125,7 +125,6 @@ final class TrainingRun {
      * commands share.
      */
     private void commandsWithoutNode() {
-
         for (String commandLine :
                 List.of("status --data-dir /nonexistent -o json", "config show --origin", "sysinfo", "help")) {
             execute(nowhere, nowhere, commandLine.split(" "));

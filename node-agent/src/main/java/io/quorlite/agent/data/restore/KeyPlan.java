@@ -203,15 +203,17 @@ public final class KeyPlan implements AutoCloseable {
     /**
      * Writes the changes to the cluster. Can be called once.
      *
-     * @param progress receives the number of changes sent so far
+     * @param progress receives the number of changes that the node has handled
      */
     public KeyWriter.Outcome write(LongConsumer progress) throws SQLException, IOException, InterruptedException {
-        KeyWriter writer = new KeyWriter(target, progress);
-        WriteOrder.forEach(diff, diff.kubernetesKeys(etcdPrefixes), change -> {
-            long lease = change.wanted() == null ? 0 : change.wanted().lease();
-            writer.add(change, lease == 0 ? 0 : diff.wanted().leaseTtl(lease).orElse(0));
-        });
-        return writer.finish();
+        try (KeyWriter writer = new KeyWriter(target, progress)) {
+            WriteOrder.forEach(diff, diff.kubernetesKeys(etcdPrefixes), change -> {
+                long lease = change.wanted() == null ? 0 : change.wanted().lease();
+                writer.add(
+                        change, lease == 0 ? 0 : diff.wanted().leaseTtl(lease).orElse(0));
+            });
+            return writer.finish();
+        }
     }
 
     @Override

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Sends the changes of a partial restore to the cluster, in batches and in order. The caller fills the next batch while
  * the node writes one. Not thread-safe.
  */
-public final class KeyWriter {
+public final class KeyWriter implements AutoCloseable {
     /** The size at which a batch is sent, in characters of keys and values. A larger write is sent alone. */
     private static final int BATCH_CHARS = 1 << 20;
 
@@ -46,7 +46,7 @@ public final class KeyWriter {
     public record Outcome(
             long written, long conflicts, long tooLarge, List<String> conflictKeys, List<String> tooLargeKeys) {}
 
-    /** @param progress receives the number of changes sent so far */
+    /** @param progress receives the number of changes that the node has handled */
     KeyWriter(RestoreTarget target, LongConsumer progress) {
         this.target = target;
         this.progress = progress;
@@ -111,5 +111,13 @@ public final class KeyWriter {
         awaitRequest();
         return new Outcome(
                 sent - conflicts - tooLarge, conflicts, tooLarge, List.copyOf(conflictKeys), List.copyOf(tooLargeKeys));
+    }
+
+    /** Waits for the request in flight, so that no write follows a failure of the caller. */
+    @Override
+    public void close() {
+        if (request != null) {
+            request.await();
+        }
     }
 }
