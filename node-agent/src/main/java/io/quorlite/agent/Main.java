@@ -21,8 +21,8 @@ public final class Main {
     }
 
     /**
-     * Returns if that ends the JVM with the right code. {@link System#exit} opens every jar to search for a logger,
-     * which takes a sixth of a short command's time.
+     * Ends the process. After a success, this method only returns, unless another thread would keep the JVM alive.
+     * {@link System#exit} opens every jar to search for a logger, which takes a sixth of a short command's time.
      */
     private static void exit(int code) {
         LogQueue.flush();
