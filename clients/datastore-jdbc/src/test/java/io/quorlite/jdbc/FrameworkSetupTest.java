@@ -20,7 +20,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.jdbc.core.JdbcTemplate;
 
-/** Tests the configuration lines in docs/guides/sql-clients.md for frameworks that do not recognize the URL. */
+/** Tests the settings in the guides java-frameworks.md and flyway-liquibase.md, whose tools do not know the URL. */
 @Full
 class FrameworkSetupTest {
     @TempDir

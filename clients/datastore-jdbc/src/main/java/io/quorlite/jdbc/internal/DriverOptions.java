@@ -89,7 +89,7 @@ public record DriverOptions(Transaction transaction, ConnectionDates dates, List
         unknown.keySet().removeAll(Set.of(ClientInfo.READ_LEVEL, ClientInfo.TRANSACTION_MODE));
         if (!unknown.isEmpty()) {
             throw new IllegalArgumentException(
-                    "unknown driver options " + unknown.keySet() + "; see docs/guides/sql-clients.md");
+                    "unknown driver options " + unknown.keySet() + "; see docs/reference/jdbc-driver.md");
         }
         return parsed;
     }

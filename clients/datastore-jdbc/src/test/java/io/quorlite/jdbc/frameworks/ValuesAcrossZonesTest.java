@@ -133,7 +133,7 @@ class ValuesAcrossZonesTest extends FrameworkTest {
         }
     }
 
-    /** Applies the setting that docs/guides/sql-clients.md gives for Jdbi before 3.52. */
+    /** Applies the setting that docs/guides/java-frameworks.md gives for Jdbi before 3.52. */
     private static Jdbi bindingDirectly(Jdbi jdbi) {
         for (Class<?> type :
                 List.of(LocalDateTime.class, LocalTime.class, OffsetTime.class, java.sql.Date.class, Time.class)) {
@@ -191,7 +191,7 @@ class ValuesAcrossZonesTest extends FrameworkTest {
         }
     }
 
-    /** The binding that docs/guides/sql-clients.md gives for jOOQ. */
+    /** The binding that docs/guides/java-frameworks.md gives for jOOQ. */
     static class DriverBinding<T> extends AbstractBinding<T, T> {
         private final Class<T> type;
 
@@ -404,8 +404,8 @@ class ValuesAcrossZonesTest extends FrameworkTest {
 
     @Test
     void manualShowsTheTestedSettings() throws IOException {
-        String manual = Files.readString(Repository.ROOT.resolve("docs/guides/sql-clients.md"));
-        for (String lead : List.of("For Jdbi before", "For jOOQ, declare")) {
+        String manual = Files.readString(Repository.ROOT.resolve("docs/guides/java-frameworks.md"));
+        for (String lead : List.of("## Jdbi", "## jOOQ")) {
             assertThat(Path.of("src/test/java/io/quorlite/jdbc/frameworks/ValuesAcrossZonesTest.java"))
                     .content()
                     .containsIgnoringWhitespaces(manual.replaceFirst("(?s).*" + lead + ".*?```java(.*?)```.*", "$1"));

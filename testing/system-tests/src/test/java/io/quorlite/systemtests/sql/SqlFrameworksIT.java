@@ -26,8 +26,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Runs the examples of {@code docs/guides/sql-clients.md} with the real frameworks, on three nodes. Each test has a new
- * database {@code shop}.
+ * Runs the examples of the guides that {@code docs/guides/sql-clients.md} lists with the real frameworks, on three
+ * nodes. Each test has a new database {@code shop}.
  */
 @RealTime
 @SafetyVerdict
