@@ -19,7 +19,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Three instances of a service, one of which runs a job every second. The members use mutual TLS. docs/guides/embedding.md shows how
+ * Three instances of a service, one of which runs a job every second. The members use mutual TLS. docs/guides/locks.md shows how
  * to create the certificates and start the instances.
  */
 public class JobRunner {

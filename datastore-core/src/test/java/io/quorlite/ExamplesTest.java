@@ -66,16 +66,19 @@ class ExamplesTest {
                 "src/main/java/io/quorlite/datastore/package-info.java",
                 "src/main/java/io/quorlite/datastore/Datastore.java",
                 "src/main/java/io/quorlite/locks/package-info.java",
-                "../docs/guides/embedding.md"
+                "../docs/guides/java-api.md",
+                "../docs/guides/locks.md",
+                "../docs/guides/store.md"
             })
     void compilesAndRuns(Path page) throws Exception {
         Pattern examples = page.toString().endsWith(".md") ? IN_MARKDOWN : IN_JAVADOC;
         String code = examples.matcher(Files.readString(page))
                 .results()
                 .map(ExamplesTest::code)
-                .filter(example -> !example.contains("@Test")) // datastore-testkit runs these
-                .filter(example -> !example.contains("QuorliteNode")) // not in this module
                 .collect(Collectors.joining("\n"));
+        if (!code.contains("Datastore.open(")) { // the page's reader already has a store
+            code = "try (Datastore store = Datastore.open(DatastoreConfig.inDirectory(dir))) {\n" + code + "\n}";
+        }
         Path source = Files.writeString(temp.resolve(CLASS + ".java"), FRAME.replace("CODE", code));
         assertThat(compile(source)).isEmpty();
 

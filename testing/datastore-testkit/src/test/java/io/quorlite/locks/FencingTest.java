@@ -266,7 +266,7 @@ class FencingTest {
 
     @Test
     void documentedSqlFenceRejectsAFormerHolderThatPausedInsideItsTransaction() throws Exception {
-        assertThat(Files.readString(Path.of("../../docs/guides/embedding.md"))).contains(FENCE);
+        assertThat(Files.readString(Path.of("../../docs/guides/locks.md"))).contains(FENCE);
         Datastore one = CLUSTER.follower().store();
         Datastore other = CLUSTER.leader().store();
         try (FencedLock former = Locks.of(one).lock("billing", LONG_TTL);

@@ -66,7 +66,7 @@ class JobRunnerExampleTest {
     @Test
     void jobMovesToAnotherInstanceAfterAPauseAndAfterACrash() throws Exception {
         assumeTrue(shell("openssl version | grep -q '^OpenSSL [3-9]'") == 0, "OpenSSL 3 is not installed");
-        String page = Files.readString(Path.of("../../docs/guides/embedding.md"));
+        String page = Files.readString(Path.of("../../docs/guides/locks.md"));
         String example = page.substring(page.indexOf("JobRunner.java"));
         assertThat(shell(example.split("```sh\n", 2)[1].split("```", 2)[0])).isZero();
         assertThat(ToolProvider.getSystemJavaCompiler()
