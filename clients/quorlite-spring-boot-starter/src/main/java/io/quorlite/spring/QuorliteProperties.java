@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
-/** The properties that {@code docs/guides/spring.md} describes. */
+/** The properties that {@code docs/reference/spring-boot-starter.md} describes. */
 @ConfigurationProperties("quorlite")
 record QuorliteProperties(
         @DefaultValue("true") boolean enabled,

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Full
 @RealTime
 class EmbeddingTest {
-    private static final Path PAGE = ROOT.resolve("docs/guides/embedding.md");
+    private static final Path PAGE = ROOT.resolve("docs/guides/store.md");
     /** The user's local Maven repository. Surefire sets the property if it is not the default. */
     private static final String FETCHED =
             System.getProperty("localRepository", System.getProperty("user.home") + "/.m2/repository");
@@ -60,6 +60,18 @@ class EmbeddingTest {
                 "clients/datastore-jdbc",
                 "datastore-core")) {
             assertSameBytes(ROOT.resolve(module), clone.resolve(module));
+        }
+    }
+
+    /** {@code .ci/build-spring-example} builds and tests those files, and {@code SpringBootIT} runs the result. */
+    @Test
+    void springGuideShowsEveryFileOfItsExample() throws IOException {
+        Path example = ROOT.resolve("docs/examples/spring-jpa");
+        String page = Files.readString(ROOT.resolve("docs/guides/spring.md"));
+        List<Path> files = new ArrayList<>(filesIn(example.resolve("src"), Integer.MAX_VALUE));
+        files.add(example.resolve("pom.xml"));
+        for (Path file : files) {
+            assertThat(page).contains(Files.readString(file));
         }
     }
 

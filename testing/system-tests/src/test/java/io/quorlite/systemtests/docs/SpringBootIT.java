@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Operates three fat jars of {@code docs/examples/spring-boot}, each on another JDK. */
+/** Operates three fat jars of a Spring example in {@code docs/examples}, each on another JDK. */
 class SpringBootIT {
     private static final Path BUILT = ROOT.resolve("target/spring-example");
     private static final Duration LIMIT = Duration.ofMinutes(4);
@@ -45,7 +45,7 @@ class SpringBootIT {
     private final HttpClient http = HttpClient.newHttpClient();
     private final Map<Integer, Process> instances = new HashMap<>();
     private final Set<String> sold = ConcurrentHashMap.newKeySet();
-    private String boot = "4.1.0";
+    private String jar = "shop-4.1.0.jar";
     private int firstPort;
 
     @TempDir
@@ -109,7 +109,7 @@ class SpringBootIT {
                 "-XX:TieredStopAtLevel=1",
                 "-Djdk.net.hosts.file=" + folder.resolve("hosts"),
                 "-jar",
-                BUILT.resolve("shop-" + boot + ".jar").toString(),
+                BUILT.resolve(jar).toString(),
                 "--server.address=" + host(instance),
                 "--server.port=" + firstPort));
         Stream.concat(
@@ -254,8 +254,26 @@ class SpringBootIT {
     }
 
     @Test
+    void jpaExampleSharesItsDatesAndAmounts() throws Exception {
+        jar = "billing.jar";
+        start(0, "init=true");
+        join(1, 0);
+        join(2, 0);
+        for (int each : ALL) {
+            awaitHealth(each, "UP");
+        }
+        assertThat(quorlite(0, "status", "--wait=ha")).contains("HA yes");
+
+        String first = request(0, "PUT", "/invoices/a?due=2027-01-31&amount=0.10");
+        String second = request(1, "PUT", "/invoices/b?due=2027-01-31&amount=0.20");
+        assertThat(List.of(first, second)).containsOnly("200 ");
+        assertThat(request(2, "GET", "/invoices")).contains("2027-01-31", "0.10", "0.20");
+        assertThat(request(2, "GET", "/total?dueBy=2027-01-31")).isEqualTo("200 0.30");
+    }
+
+    @Test
     void rollingRestartFailsNoRequestToARunningInstance() throws Exception {
-        boot = "4.2.1";
+        jar = "shop-4.2.1.jar";
         for (int each : ALL) {
             start(each, REPLICA);
         }
@@ -301,7 +319,7 @@ class SpringBootIT {
     @ParameterizedTest
     @ValueSource(strings = {"3.5.16", "4.2.1"})
     void identicalReplicasFormAndHealTheirCluster(String version) throws Exception {
-        boot = version;
+        jar = "shop-" + version + ".jar";
         for (int each : ALL) {
             start(each, REPLICA);
         }

@@ -53,7 +53,7 @@ class SpringDataIT {
     void givesTheResultsOfH2(String boot, String zone) throws Exception {
         assumeTrue(
                 Files.exists(BUILT.resolve("complete")), "the application is not built; run .ci/build-spring-example");
-        String manual = Files.readString(ROOT.resolve("docs/guides/spring.md"));
+        String manual = Files.readString(ROOT.resolve("docs/guides/jpa.md"));
         String address = "127.0.0.1:" + FreePorts.draw(1).get(0);
         start(
                 "node.log",
