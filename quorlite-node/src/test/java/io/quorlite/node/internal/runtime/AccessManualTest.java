@@ -31,7 +31,7 @@ class AccessManualTest {
                         list(groups().filter(port::serves).map(AccessManualTest::service))))
                 .collect(Collectors.joining());
 
-        assertThat(Files.readString(MANUAL)).contains("| --- |\n" + rows + "\n");
+        assertThat(manual()).contains("| --- |\n" + rows + "\n");
     }
 
     @Test
@@ -46,7 +46,7 @@ class AccessManualTest {
                         user(group)))
                 .collect(Collectors.joining());
 
-        assertThat(Files.readString(MANUAL)).contains("| --- |\n" + rows + "\n");
+        assertThat(manual()).contains("| --- |\n" + rows + "\n");
     }
 
     @Test
@@ -70,6 +70,11 @@ class AccessManualTest {
         }
     }
 
+    /** Returns the page with each link replaced by its text. The site's build checks the links' targets. */
+    private static String manual() throws IOException {
+        return Files.readString(MANUAL).replaceAll("\\[([^\\]]*)\\]\\([^)]*\\)", "$1");
+    }
+
     private static Stream<OperationGroup> groups() {
         return Stream.of(OperationGroup.values()).filter(group -> group != OperationGroup.DENIED);
     }
@@ -87,8 +92,8 @@ class AccessManualTest {
             case CLIENT -> "2379";
             case PEER -> "2380, TLS 1.3 only";
             case ADMIN -> "2382";
-            case METRICS -> "`listen.metrics`, [if set](monitoring.md#metrics-port)";
-            case SQL -> "`listen.sql`, [if set](../guides/sql-clients.md#connect-with-a-token)";
+            case METRICS -> "`listen.metrics`, if set";
+            case SQL -> "`listen.sql`, if set";
             case ADMIN_SOCKET -> "`run/admin.sock`";
             case ETCD_SOCKET -> "`run/etcd.sock`";
         };
@@ -133,7 +138,7 @@ class AccessManualTest {
             case LIST_ACCOUNTS -> "`user list`, `role list`";
             case ADMINISTER ->
                 "Changing members, the leader, users, roles, authentication or alarms; snapshots, defragmenting, downgrading";
-            case JOIN -> "Joining with a [join token](#join-tokens)";
+            case JOIN -> "Joining with a join token";
             case OPERATE -> "The admin API and `/ui`";
             case EXPORT_CA -> "Exporting the CA";
             case REPLICATION -> "Replication";
