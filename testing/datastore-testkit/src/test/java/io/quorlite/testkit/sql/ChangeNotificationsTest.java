@@ -182,7 +182,7 @@ class ChangeNotificationsTest {
             run(
                     sql,
                     "CREATE TABLE sale(id)",
-                    Files.readString(Path.of("../../docs/guides/sql.md"))
+                    Files.readString(Path.of("../../docs/guides/sql-notifications.md"))
                             .replaceFirst("(?s).*```sql\n(CREATE TABLE outbox.*?)```.*", "$1"),
                     "INSERT INTO sale VALUES (1)");
             Consumer<String> deliver = delivered::add;

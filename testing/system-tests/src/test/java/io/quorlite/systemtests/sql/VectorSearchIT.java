@@ -88,7 +88,7 @@ class VectorSearchIT {
                     "--create",
                     "shop",
                     "-c",
-                    Files.readString(ROOT.resolve("docs/guides/sql.md"))
+                    Files.readString(ROOT.resolve("docs/guides/sql-extensions.md"))
                                     .replaceFirst("(?s).*```sql\n(CREATE VIRTUAL TABLE.*?)```.*", "$1")
                             + "DELETE FROM item");
             assertThat(first.run("sql", "shop", "-c", "SELECT load_extension('vec0')")
