@@ -23,12 +23,10 @@ import org.junit.jupiter.api.io.TempDir;
 class DocsTest {
     private static final Path ETCD = ROOT.resolve("target/etcd/usr/bin");
     private static final Path BACKUP = ROOT.resolve("docs/operations/backup.md");
-    private static final Path RESTORE = ROOT.resolve("docs/operations/restore.md");
+    private static final Path REBUILD = ROOT.resolve("docs/operations/rebuild.md");
 
-    /**
-     * The number of commands in the sections "Start here" and "All hosts are gone", which need a cluster of their own.
-     */
-    private static final int REBUILD_COMMANDS = 5;
+    /** The number of commands in the section "All hosts are gone", which needs a cluster of its own. */
+    private static final int REBUILD_COMMANDS = 4;
 
     @TempDir
     Path folder;
@@ -56,23 +54,25 @@ class DocsTest {
 
     /** Continues with the README's cluster. Each page or section depends on the state that the previous one leaves. */
     private static void followLaterPages(PageReader reader) throws Exception {
+        reader.follow(ROOT.resolve("docs/operations/quorum-loss.md"));
         reader.follow(ROOT.resolve("docs/operations/troubleshooting.md"));
         reader.follow(ROOT.resolve("docs/reference/configuration.md"));
         int backups = reader.follow(BACKUP, "Create a backup");
         backups += reader.follow(BACKUP, "Scheduled backups");
         backups += reader.follow(BACKUP, "Compression");
         backups += reader.follow(BACKUP, "Encryption");
-        int restores = reader.follow(RESTORE, "Restore a backup file");
-        restores += reader.follow(RESTORE, "etcd snapshots");
+        reader.follow(ROOT.resolve("docs/operations/restore.md"));
+        int rebuilds = reader.follow(REBUILD, "Rebuild on the old hosts");
+        reader.follow(ROOT.resolve("docs/operations/etcd-snapshots.md"));
         reader.follow(ROOT.resolve("docs/guides/sql.md"));
-        restores += reader.follow(RESTORE, "Partial restore");
+        reader.follow(ROOT.resolve("docs/operations/restore-part.md"));
         backups += reader.follow(BACKUP, "Continuous backup");
-        restores += reader.follow(RESTORE, "Restore to a time");
+        reader.follow(ROOT.resolve("docs/operations/restore-to-time.md"));
         backups += reader.follow(BACKUP, "Restore drills");
 
         // A new or renamed section must not go untested.
         assertThat(Example.of(BACKUP)).hasSize(backups);
-        assertThat(Example.of(RESTORE)).hasSize(restores + REBUILD_COMMANDS);
+        assertThat(Example.of(REBUILD)).hasSize(rebuilds + REBUILD_COMMANDS);
     }
 
     @Test
@@ -118,8 +118,9 @@ class DocsTest {
                         .isZero();
             }
             PageReader reader = new PageReader(shell, folder, Files.exists(ETCD));
-            assertThat(reader.follow(RESTORE, "Start here") + reader.follow(RESTORE, "All hosts are gone"))
-                    .isEqualTo(REBUILD_COMMANDS);
+            reader.follow(ROOT.resolve("docs/operations/recover.md"));
+            assertThat(reader.follow(REBUILD, "All hosts are gone")).isEqualTo(REBUILD_COMMANDS);
+            reader.follow(ROOT.resolve("docs/operations/staging-copy.md"));
             assertThat(reader.differences()).isEmpty();
             assertThat(String.join(
                             "\n",
