@@ -88,7 +88,7 @@ public final class StartErrors {
                         "ETCD_COMMAND",
                         text,
                         "Start, restart or upgrade the node through its launcher, such as the kubelet or systemd. To restore a"
-                                + " backup, start the node first. See docs/guides/replace-etcd.md.");
+                                + " backup, start the node first. See docs/guides/etcd-recovery.md.");
             case OF_APPLICATION -> folder.managedByApplication();
             case BACKUP_EXISTS ->
                 new AgentException(
