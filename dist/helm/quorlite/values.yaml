@@ -1,4 +1,4 @@
-# See docs/guides/container.md.
+# See docs/guides/helm.md.
 
 # The number of members, 1 to 7. Change it with helm upgrade, not with kubectl scale.
 replicas: 3

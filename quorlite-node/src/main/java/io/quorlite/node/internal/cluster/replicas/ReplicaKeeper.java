@@ -126,7 +126,7 @@ public final class ReplicaKeeper implements AutoCloseable {
         ClusterListing listing = ClusterListing.of(store);
         if (!status.isLeader() || !listing.current()) {
             return JoinResponse.refused(
-                    "has data, but no quorum; if a quorum of the volumes is lost, see docs/guides/container.md");
+                    "has data, but no quorum; if a quorum of the volumes is lost, see docs/guides/helm.md");
         }
         PeerAddress address = replicas.address(ordinal);
         for (Listed old : listing.members()) {
