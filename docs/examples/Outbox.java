@@ -7,7 +7,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.function.Consumer;
 
-/** Delivers each row of the table {@code outbox} at least once, in commit order. See docs/guides/sql.md. */
+/** Delivers each row of the table {@code outbox} at least once, in commit order. See docs/guides/sql-notifications.md. */
 public final class Outbox {
     private Outbox() {}
 

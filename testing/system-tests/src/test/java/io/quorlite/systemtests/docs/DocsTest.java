@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Full
 class DocsTest {
     private static final Path ETCD = ROOT.resolve("target/etcd/usr/bin");
-    private static final Path BACKUP = ROOT.resolve("docs/operations/backup.md");
+    private static final Path CONTINUOUS = ROOT.resolve("docs/operations/continuous-backup.md");
     private static final Path REBUILD = ROOT.resolve("docs/operations/rebuild.md");
 
     /** The number of commands in the section "All hosts are gone", which needs a cluster of its own. */
@@ -41,6 +41,7 @@ class DocsTest {
             PageReader reader = new PageReader(shell, folder, Files.exists(ETCD));
             assertThat(reader.follow(ROOT.resolve("README.md"))).isGreaterThan(10);
             reader.follow(ROOT.resolve("docs/operations/security.md"));
+            reader.follow(ROOT.resolve("docs/operations/certificates.md"));
 
             for (String name : List.of("n2", "n3")) {
                 shell.run("node-agent stop --data-dir " + name);
@@ -57,21 +58,21 @@ class DocsTest {
         reader.follow(ROOT.resolve("docs/operations/quorum-loss.md"));
         reader.follow(ROOT.resolve("docs/operations/troubleshooting.md"));
         reader.follow(ROOT.resolve("docs/reference/configuration.md"));
-        int backups = reader.follow(BACKUP, "Create a backup");
-        backups += reader.follow(BACKUP, "Scheduled backups");
-        backups += reader.follow(BACKUP, "Compression");
-        backups += reader.follow(BACKUP, "Encryption");
+        reader.follow(ROOT.resolve("docs/operations/backup-files.md"));
+        reader.follow(ROOT.resolve("docs/operations/backup-encryption.md"));
         reader.follow(ROOT.resolve("docs/operations/restore.md"));
         int rebuilds = reader.follow(REBUILD, "Rebuild on the old hosts");
         reader.follow(ROOT.resolve("docs/operations/etcd-snapshots.md"));
-        reader.follow(ROOT.resolve("docs/guides/sql.md"));
+        for (String page : List.of("sql.md", "sql-files.md", "sql-shell.md", "sql-over-keys.md")) {
+            reader.follow(ROOT.resolve("docs/guides").resolve(page));
+        }
         reader.follow(ROOT.resolve("docs/operations/restore-part.md"));
-        backups += reader.follow(BACKUP, "Continuous backup");
+        int backups = reader.follow(CONTINUOUS, "Turn on the continuous backup");
         reader.follow(ROOT.resolve("docs/operations/restore-to-time.md"));
-        backups += reader.follow(BACKUP, "Restore drills");
+        backups += reader.follow(CONTINUOUS, "Restore drills");
 
         // A new or renamed section must not go untested.
-        assertThat(Example.of(BACKUP)).hasSize(backups);
+        assertThat(Example.of(CONTINUOUS)).hasSize(backups);
         assertThat(Example.of(REBUILD)).hasSize(rebuilds + REBUILD_COMMANDS);
     }
 

@@ -10,7 +10,7 @@ import java.util.Optional;
 /** Hints for users who pass etcd's settings: the equivalent setting, or why none is needed. */
 public final class EtcdSettings {
     private static final String CERTIFICATES =
-            "init and join issue a node's certificates; see docs/operations/security.md";
+            "init and join issue a node's certificates; see docs/operations/certificates.md";
     private static final String GROWING = "add nodes with add-node and join";
     private static final String LOG = "use --log-level and --log-format; a background node logs to node.log";
     private static final String ALWAYS = "this feature is always enabled";
@@ -50,7 +50,7 @@ public final class EtcdSettings {
             entry("log-outputs", LOG),
             entry("enable-log-rotation", LOG),
             entry("log-rotation-config-json", LOG),
-            entry("enable-distributed-tracing", "set tracing.endpoint; see docs/operations/monitoring.md"),
+            entry("enable-distributed-tracing", "set tracing.endpoint; see docs/operations/logs.md"),
             entry("cert-file", CERTIFICATES),
             entry("key-file", CERTIFICATES),
             entry("trusted-ca-file", CERTIFICATES),
