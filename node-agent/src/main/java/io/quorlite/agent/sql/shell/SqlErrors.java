@@ -23,13 +23,19 @@ public final class SqlErrors {
     /** The spaces and typographic quotes of text that was copied from a web page or a word processor. */
     private static final Pattern PASTED = Pattern.compile("[\\h&&[^ \\t]]|[\\u200b\\u2018\\u2019\\u201c\\u201d]");
 
+    /** The words of every error for a missing leader, which shares its SQLState with an unreachable node. */
+    private static final String NO_LEADER = "no leader";
+
     private SqlErrors() {}
 
     public static AgentException of(SQLException failure) {
         String message = String.valueOf(failure.getMessage());
         Matcher known = SQLITE_MESSAGE.matcher(message);
-        return new AgentException(
-                exitCode(String.valueOf(failure.getSQLState())), "SQL", known.matches() ? known.group(1) : message, "");
+        ErrorKind kind = exitCode(String.valueOf(failure.getSQLState()));
+        if (kind == ErrorKind.UNREACHABLE && message.contains(NO_LEADER)) {
+            kind = ErrorKind.NO_LEADER;
+        }
+        return new AgentException(kind, "SQL", known.matches() ? known.group(1) : message, "");
     }
 
     /** Adds advice to a statement's error if SQLite has taken a pasted space or quote for part of a name. */

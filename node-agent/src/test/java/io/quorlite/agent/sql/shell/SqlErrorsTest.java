@@ -13,4 +13,17 @@ class SqlErrorsTest {
     void mapsSqlStatesToDistinctExitCodes(String state, int code) {
         assertThat(SqlErrors.of(new SQLException("no", state)).kind().number()).isEqualTo(code);
     }
+
+    @ParameterizedTest
+    @CsvSource({
+        "08001, run/etcd.sock: etcdserver: no leader, 4",
+        "08001, no leader is known, 4",
+        "08001, no leader within the request timeout, 4",
+        "08007, no leader is known, 8",
+        "23000, the team has no leader, 2"
+    })
+    void distinguishesMissingLeaderFromUnreachableNode(String state, String message, int code) {
+        assertThat(SqlErrors.of(new SQLException(message, state)).kind().number())
+                .isEqualTo(code);
+    }
 }

@@ -55,7 +55,9 @@ class WithoutQuorumTest {
             }
             assertThat(state(() -> run(connection, "INSERT INTO t VALUES ('never')")))
                     .isEqualTo("08001");
-            assertThat(state(() -> read(connection))).isEqualTo("08001");
+            assertThat(catchThrowableOfType(SQLException.class, () -> read(connection)))
+                    .hasFieldOrPropertyWithValue("SQLState", "08001")
+                    .hasMessageContaining("no leader"); // the sql command derives its exit code from these words
             assertThat(read(stale)).isEmpty();
 
             cluster.restore();
