@@ -60,7 +60,7 @@ public final class QuorliteDriver implements Driver {
                     find(new DatabaseUrl(database.embedded(), database.nodes(), database.database(), remaining));
             return new QuorliteDataSource(source, driverOptions);
         } catch (IllegalArgumentException e) {
-            throw new SQLException(e.getMessage(), Condition.UNREACHABLE.sqlState(), e);
+            throw new SQLException(e.getMessage(), Condition.INVALID_URL.sqlState(), e);
         } catch (SessionException e) {
             throw SqlExceptions.of(e);
         }

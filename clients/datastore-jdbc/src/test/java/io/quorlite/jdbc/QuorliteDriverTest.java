@@ -45,7 +45,7 @@ class QuorliteDriverTest {
             })
     void rejectsMalformedUrl(String url) {
         SQLException failure = catchThrowableOfType(SQLException.class, () -> DriverManager.getConnection(url));
-        assertThat(failure.getSQLState()).isEqualTo("08001");
+        assertThat(failure.getSQLState()).isEqualTo("HY024");
     }
 
     @ParameterizedTest

@@ -69,7 +69,7 @@ record ClientOptions(
     }
 
     private static SessionException invalidOption(String message) {
-        return new SessionException(Condition.UNREACHABLE, message);
+        return new SessionException(Condition.INVALID_URL, message);
     }
 
     private static boolean isTrue(Map<String, String> options, String name, boolean otherwise) throws SessionException {

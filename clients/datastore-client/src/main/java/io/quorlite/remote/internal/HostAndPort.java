@@ -27,7 +27,7 @@ record HostAndPort(String host, int port) {
             // the exception below reports the invalid address
         }
         throw new SessionException(
-                Condition.UNREACHABLE, "invalid address \"" + text + "\"; use HOST:PORT, or [::1]:PORT for IPv6");
+                Condition.INVALID_URL, "invalid address \"" + text + "\"; use HOST:PORT, or [::1]:PORT for IPv6");
     }
 
     /** Returns whether the host is {@code localhost} or a loopback address literal. Does no DNS lookup. */

@@ -29,6 +29,8 @@ public enum Condition {
     SUSPECT_STATEMENT("57P02", 0),
     /** The database does not exist, and creating it was not requested. */
     NO_DATABASE("3D000", 14),
+    /** The JDBC URL or one of its options is invalid, so a retry cannot succeed. */
+    INVALID_URL("HY024", 0),
     /** The session is closed. */
     CLOSED("08003", 0),
     /** A failure aborted the transaction, and the client has not rolled it back yet. */

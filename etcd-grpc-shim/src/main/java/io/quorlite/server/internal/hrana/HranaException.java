@@ -61,7 +61,7 @@ final class HranaException extends Exception {
             case PARAMETERS -> "ARGS_INVALID";
             case DISK -> "SQLITE_IOERR";
             case CORRUPT -> "SQLITE_CORRUPT";
-            case REFUSED, DATE_CLASS, SYNTAX, OTHER -> "SQLITE_ERROR";
+            case REFUSED, INVALID_URL, DATE_CLASS, SYNTAX, OTHER -> "SQLITE_ERROR";
         };
         return new HranaException(code, message);
     }

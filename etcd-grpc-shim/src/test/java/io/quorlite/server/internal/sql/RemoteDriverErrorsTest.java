@@ -93,17 +93,17 @@ class RemoteDriverErrorsTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "//HERE/app?colour=red       | 08001 | unknown option \"colour\"; valid options are cacert, cert",
+                "//HERE/app?colour=red       | HY024 | unknown option \"colour\"; valid options are cacert, cert",
                 "//HERE/app?create=false     | 3D000 | there is no database app",
-                "//HERE/app?create=no        | 08001 | create must be true or false",
-                "//HERE/app?connectTimeout=0 | 08001 | connectTimeout must be between 1 and",
-                "//HERE/app?password=x       | 08001 | the password option requires the user option",
+                "//HERE/app?create=no        | HY024 | create must be true or false",
+                "//HERE/app?connectTimeout=0 | HY024 | connectTimeout must be between 1 and",
+                "//HERE/app?password=x       | HY024 | the password option requires the user option",
                 "//HERE/app?tls=true         | 08001 | does not use TLS: remove the options cacert, cert, key and tls",
-                "//HERE/app?cacert=/no/file  | 08001 | cacert: the file /no/file does not exist",
-                "//HERE/app?cert=pom.xml     | 08001 | cert and key must be set together",
-                "//HERE/app?cacert=pom.xml   | 08001 | cannot load cacert (PEM format is required)",
-                "//here:port/app             | 08001 | invalid address \"here:port\"; use HOST:PORT",
-                "//::1/app                   | 08001 | invalid address \"::1\"; use HOST:PORT, or [::1]:PORT"
+                "//HERE/app?cacert=/no/file  | HY024 | cacert: the file /no/file does not exist",
+                "//HERE/app?cert=pom.xml     | HY024 | cert and key must be set together",
+                "//HERE/app?cacert=pom.xml   | HY024 | cannot load cacert (PEM format is required)",
+                "//here:port/app             | HY024 | invalid address \"here:port\"; use HOST:PORT",
+                "//::1/app                   | HY024 | invalid address \"::1\"; use HOST:PORT, or [::1]:PORT"
             })
     @Full
     void invalidUrlErrorExplainsFix(String url, String state, String message) {

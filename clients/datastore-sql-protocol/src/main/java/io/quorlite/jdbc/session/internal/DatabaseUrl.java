@@ -100,7 +100,7 @@ public record DatabaseUrl(boolean embedded, List<String> nodes, String database,
             if (!OPTIONS.contains(name)) {
                 // The unknown name may be the tail of a password with an unescaped '&', so do not echo it.
                 throw new SessionException(
-                        Condition.UNREACHABLE,
+                        Condition.INVALID_URL,
                         (options.containsKey("password")
                                         ? "unknown option, or the password contains a & that is not escaped as %26"
                                         : "unknown option \"" + name + "\"")
