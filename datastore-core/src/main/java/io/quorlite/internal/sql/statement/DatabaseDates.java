@@ -208,13 +208,12 @@ public final class DatabaseDates {
     }
 
     /**
-     * Throws if a statement of {@code client} could mix two forms of dates.
+     * Throws if a statement of {@code client} could mix two forms of dates, or misread a date.
      *
      * @param form the form that applies to the client
      * @param finalized whether all members enforce the record
      */
-    public void admit(Request.Dates client, Form form, boolean writes, boolean finalized)
-            throws SQLException, SqlFailure {
+    public void admit(Request.Dates client, Form form, boolean finalized) throws SQLException, SqlFailure {
         if (client == Request.Dates.BOUND && form == Form.UTC && !finalized && recorded() != Form.UTC) {
             throw notFinalized();
         }
@@ -229,9 +228,9 @@ public final class DatabaseDates {
             throw refused("the connection's date options conflict with this database, which stores its dates in the"
                     + " form utc. Remove the options date_class, date_precision and date_string_format");
         }
-        if (client == Request.Dates.OLD_DRIVER && form == Form.UTC && writes) {
-            throw refused("this driver cannot write to this database, because the database stores its dates in the"
-                    + " form utc, which the driver does not know. Upgrade the driver to release 0.7 or later");
+        if (client == Request.Dates.OLD_DRIVER && form == Form.UTC) {
+            throw refused("this driver cannot use this database, because the database stores its dates in the"
+                    + " form utc, which the driver would misread. Upgrade the driver to release 0.7 or later");
         }
     }
 

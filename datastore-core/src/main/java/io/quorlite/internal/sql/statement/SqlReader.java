@@ -133,13 +133,13 @@ public final class SqlReader implements StatementExecutor, AutoCloseable {
 
     @Override
     public boolean admit(StatementTraits traits, Request.Dates client, boolean finalized) throws SqlFailure {
-        if (client == Request.Dates.NONE || client == Request.Dates.OLD_DRIVER) {
-            return false; // these clients may read any database, and ignore its form
+        if (client == Request.Dates.NONE) {
+            return false; // such a client may read any database, and ignores its form
         }
         requireTransaction();
         try {
             DatabaseDates.Form form = dates.formFor(client);
-            dates.admit(client, form, false, finalized);
+            dates.admit(client, form, finalized);
             return form == DatabaseDates.Form.UTC;
         } catch (SQLException e) {
             throw SqliteError.of(e).failure();

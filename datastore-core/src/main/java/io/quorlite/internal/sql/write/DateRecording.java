@@ -45,7 +45,7 @@ final class DateRecording {
         if (form == Form.NONE && (mayRecord || client == Request.Dates.BOUND)) {
             form = atFirstWrite != null ? atFirstWrite : dates.formFor(client);
         }
-        dates.admit(client, form, writes, finalized);
+        dates.admit(client, form, finalized);
         dates.admitDump(traits);
         if (writes && form == Form.UTC && client != Request.Dates.NONE) {
             dumps.admit(traits.sql(), completeDump);

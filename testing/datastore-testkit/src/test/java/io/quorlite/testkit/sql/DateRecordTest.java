@@ -294,11 +294,12 @@ class DateRecordTest {
         bind(current, INSERT, NOON);
         assertRefused(() -> bind(named, INSERT, NOON), "Remove the options date_class");
         assertRefused(() -> run(named, "SELECT * FROM t"), "Remove the options date_class");
-        runAsOldDriver("SELECT * FROM t");
+        assertThatThrownBy(() -> runAsOldDriver("SELECT * FROM t")).hasMessageContaining("Upgrade the driver");
         assertThatThrownBy(() -> runAsOldDriver("DELETE FROM t")).hasMessageContaining("Upgrade the driver");
 
         run(current, "PRAGMA quorlite_date_class = explicit");
 
+        runAsOldDriver("SELECT * FROM t");
         bind(named, INSERT, NOON);
         assertRefused(() -> bind(current, "SELECT ?", NOON), "convert-dates");
     }

@@ -45,7 +45,7 @@ class DatesUpgradeIT {
     private int oldDates;
 
     @Test
-    void recordsNoFormUntilFinalizedAndThenRefusesOnlyTheOldDriversWritesToUtcDatabases() throws Exception {
+    void recordsNoFormUntilFinalizedAndThenRefusesTheOldDriverOnlyInUtcDatabases() throws Exception {
         FormerBuild former = FormerBuild.of(new Release(0, 6));
         try (AgentCluster cluster = AgentCluster.create();
                 FormerDriver oldDriver = new FormerDriver(former)) {
@@ -82,7 +82,7 @@ class DatesUpgradeIT {
                 comparesDecimalsAsNumbers(nodes);
                 first.ok("upgrade", "finalize", "--yes");
                 bothDriversShareTheOldDatabase(oldDriver, nodes);
-                utcDatabaseServesOnlyTheOldDriversReads(oldDriver, nodes);
+                utcDatabaseRefusesTheOldDriver(oldDriver, nodes);
             });
         }
     }
@@ -145,8 +145,7 @@ class DatesUpgradeIT {
         assertThat(anyFileHasARecord(nodes)).isFalse();
     }
 
-    private static void utcDatabaseServesOnlyTheOldDriversReads(FormerDriver oldDriver, List<AgentNode> nodes)
-            throws Exception {
+    private static void utcDatabaseRefusesTheOldDriver(FormerDriver oldDriver, List<AgentNode> nodes) throws Exception {
         try (Connection plain = DriverManager.getConnection(url(nodes.get(0), "new"))) {
             execute(plain, CREATE);
             execute(plain, INSERT, SOLD);
@@ -154,11 +153,11 @@ class DatesUpgradeIT {
             assertThat(anyFileHasARecord(nodes)).isTrue();
         }
         for (AgentNode node : nodes) {
-            try (Connection old = oldDriver.connect(url(node, "new"))) {
-                assertThatThrownBy(() -> execute(old, INSERT, SOLD))
-                        .isInstanceOf(SQLException.class)
-                        .hasMessageContaining("Upgrade the driver");
-                assertThat(query(old, "SELECT group_concat(at) FROM sale")).isEqualTo("2020-01-31 23:30:15.500");
+            try (Connection old = oldDriver.connect(url(node, "new"));
+                    Connection plain = DriverManager.getConnection(url(node, "new"))) {
+                assertRefused(() -> execute(old, INSERT, SOLD), "Upgrade the driver");
+                assertRefused(() -> query(old, "SELECT at FROM sale"), "Upgrade the driver");
+                assertThat(query(plain, "SELECT group_concat(at) FROM sale")).isEqualTo("2020-01-31 23:30:15.500");
             }
         }
     }
