@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * The record of a database's date form during an upgrade from release 0.6, with that release's nodes and driver. Each
- * check runs through the leader and through the follower.
+ * check runs through the leader and through the follower. This build's driver can connect only to upgraded nodes.
  */
 @RealTime
 @SafetyVerdict
@@ -57,19 +57,18 @@ class DatesUpgradeIT {
                 try (Connection old = oldDriver.connect(url(first, "old"))) {
                     execute(old, CREATE);
                 }
-                bothDriversShareTheOldDatabase(oldDriver, nodes);
-                recordsNothing("before", nodes);
+                bothDriversShareTheOldDatabase(oldDriver, nodes, List.of());
 
                 first.ok("upgrade", "run");
                 for (AgentNode leader : List.of(second, first)) {
                     leader.ok("move-leader", leader.name());
-                    bothDriversShareTheOldDatabase(oldDriver, nodes);
-                    recordsNothing("led-by-" + leader.name(), nodes);
+                    bothDriversShareTheOldDatabase(oldDriver, nodes, List.of(first));
+                    recordsNothing("led-by-" + leader.name(), oldDriver, nodes, List.of(first));
                 }
 
                 first.ok("upgrade", "rollback");
                 assertThat(first.runs(former.launcher())).isTrue();
-                bothDriversShareTheOldDatabase(oldDriver, nodes);
+                bothDriversShareTheOldDatabase(oldDriver, nodes, List.of());
                 try (Connection old = oldDriver.connect(url(first, "led-by-n1"))) {
                     execute(old, INSERT, SOLD);
                     assertThat(query(old, "SELECT count(*) FROM sale")).isEqualTo("3");
@@ -78,33 +77,40 @@ class DatesUpgradeIT {
                 for (AgentNode node : nodes) {
                     node.ok("restart");
                 }
-                recordsNothing("all-upgraded", nodes);
+                recordsNothing("all-upgraded", oldDriver, nodes, nodes);
                 comparesDecimalsAsNumbers(nodes);
                 first.ok("upgrade", "finalize", "--yes");
-                bothDriversShareTheOldDatabase(oldDriver, nodes);
+                bothDriversShareTheOldDatabase(oldDriver, nodes, nodes);
                 utcDatabaseRefusesTheOldDriver(oldDriver, nodes);
             });
         }
     }
 
     /** This build's driver must name the old class to bind a date, and binds decimals without an option. */
-    private void bothDriversShareTheOldDatabase(FormerDriver oldDriver, List<AgentNode> nodes) throws Exception {
+    private void bothDriversShareTheOldDatabase(FormerDriver oldDriver, List<AgentNode> nodes, List<AgentNode> upgraded)
+            throws Exception {
         for (AgentNode node : nodes) {
-            try (Connection old = oldDriver.connect(url(node, "old"));
-                    Connection explicit = DriverManager.getConnection(url(node, "old") + INTEGER);
+            try (Connection old = oldDriver.connect(url(node, "old"))) {
+                addsAndFindsOldDates(old);
+            }
+        }
+        for (AgentNode node : upgraded) {
+            try (Connection explicit = DriverManager.getConnection(url(node, "old") + INTEGER);
                     Connection plain = DriverManager.getConnection(url(node, "old"))) {
-                execute(old, INSERT, SOLD);
-                execute(explicit, INSERT, SOLD);
-                oldDates += 2;
                 assertRefused(() -> execute(plain, INSERT, SOLD), "date_class");
                 assertRefused(() -> query(plain, "SELECT count(*) FROM sale WHERE at < ?", SOLD), "date_class");
-                for (Connection reader : List.of(old, explicit)) {
-                    assertThat(query(reader, "SELECT count(at) || ' ' || sum(at = ?) FROM sale", SOLD))
-                            .isEqualTo(oldDates + " " + oldDates);
-                }
+                addsAndFindsOldDates(explicit);
                 bindsDecimals(plain);
             }
         }
+    }
+
+    /** Inserts a date, and checks that it equals every date that either driver has inserted. */
+    private void addsAndFindsOldDates(Connection connection) throws SQLException {
+        execute(connection, INSERT, SOLD);
+        oldDates++;
+        assertThat(query(connection, "SELECT count(at) || ' ' || sum(at = ?) FROM sale", SOLD))
+                .isEqualTo(oldDates + " " + oldDates);
     }
 
     private static void bindsDecimals(Connection connection) throws SQLException {
@@ -129,15 +135,18 @@ class DatesUpgradeIT {
     }
 
     /** Creates a database with this build's driver, which must leave no record while a rollback is possible. */
-    private static void recordsNothing(String database, List<AgentNode> nodes) throws Exception {
-        for (AgentNode node : nodes) {
+    private static void recordsNothing(
+            String database, FormerDriver oldDriver, List<AgentNode> nodes, List<AgentNode> upgraded) throws Exception {
+        for (AgentNode node : upgraded) {
             try (Connection plain = DriverManager.getConnection(url(node, database))) {
                 execute(plain, CREATE);
                 assertRefused(() -> execute(plain, INSERT, SOLD), "date_class");
             }
         }
         for (AgentNode node : nodes) {
-            try (Connection explicit = DriverManager.getConnection(url(node, database) + INTEGER)) {
+            String url = url(node, database) + INTEGER;
+            try (Connection explicit =
+                    upgraded.contains(node) ? DriverManager.getConnection(url) : oldDriver.connect(url)) {
                 execute(explicit, INSERT, SOLD);
                 assertThatThrownBy(() -> execute(explicit, FORM + " = utc")).isInstanceOf(SQLException.class);
             }

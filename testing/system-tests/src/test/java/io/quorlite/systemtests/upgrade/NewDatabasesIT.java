@@ -39,13 +39,13 @@ class NewDatabasesIT {
                 upgraded.ok("restart");
                 for (String database : DATABASES) { // a query makes the member create the file
                     upgraded.ok("sql", "--create", database, "-c", "SELECT count(*) FROM sqlite_schema");
-                    old.ok("sql", database, "-c", "SELECT count(*) FROM sqlite_schema");
+                    former.sql(old, database, "SELECT count(*) FROM sqlite_schema");
                 }
                 assertThat(blankFiles(upgraded)).isEqualTo(DATABASES.size());
                 assertThat(blankFiles(old)).isEqualTo(DATABASES.size());
 
-                writeFirst(old, "old-leader");
-                writeFirst(upgraded, "new-leader");
+                writeFirst(former, old, "old-leader");
+                writeFirst(former, upgraded, "new-leader");
                 upgraded.ok(
                         "sql",
                         "new-leader",
@@ -54,16 +54,16 @@ class NewDatabasesIT {
                 former.ok(joining, joining.joining(upgraded.token()));
                 assertThat(Files.readString(joining.directory().resolve("node.log")))
                         .contains("installed a snapshot");
-                writeFirst(upgraded, "snapshot");
+                writeFirst(former, upgraded, "snapshot");
 
                 former.ok(upgraded, "restart");
                 assertThat(upgraded.runs(former.launcher())).isTrue();
                 former.ok(upgraded, "backup", "create", "-f", upgraded.directory() + "-backup.db");
-                writeFirst(upgraded, "rolled-back");
+                writeFirst(former, upgraded, "rolled-back");
 
                 for (AgentNode node : cluster.nodes(1, 2, 3)) {
                     for (String database : DATABASES) {
-                        assertThat(node.ok("sql", database, "-c", "SELECT 'rows ' || group_concat(n, '+') FROM t")
+                        assertThat(former.sql(node, database, "SELECT 'rows ' || group_concat(n, '+') FROM t")
                                         .out())
                                 .as("%s on %s", database, node.name())
                                 .contains("rows 1+2");
@@ -78,9 +78,9 @@ class NewDatabasesIT {
     /**
      * Makes {@code leader} the leader, and writes the database's first commit groups. The first group changes no table.
      */
-    private static void writeFirst(AgentNode leader, String database) throws Exception {
+    private static void writeFirst(FormerBuild former, AgentNode leader, String database) throws Exception {
         leader.ok("move-leader", leader.name());
-        leader.ok("sql", database, "-c", "PRAGMA user_version = 1; CREATE TABLE t (n); INSERT INTO t VALUES (1), (2)");
+        former.sql(leader, database, "PRAGMA user_version = 1; CREATE TABLE t (n); INSERT INTO t VALUES (1), (2)");
     }
 
     private static long blankFiles(AgentNode node) throws IOException {

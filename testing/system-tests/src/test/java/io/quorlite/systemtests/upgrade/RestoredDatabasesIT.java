@@ -50,7 +50,7 @@ class RestoredDatabasesIT {
                 }
                 former.ok(first, "backup", "create", "-f", backup);
                 former.ok(first, "restore", backup, "--yes");
-                assertRows(nodes);
+                assertRows(former, nodes);
                 for (AgentNode node : nodes) {
                     node.ok("stop", "--yes");
                 }
@@ -76,7 +76,7 @@ class RestoredDatabasesIT {
 
                 first.ok("upgrade", "finalize", "--yes");
                 first.ok("sql", "intact", "-c", WRITE);
-                assertRows(nodes);
+                assertRows(former, nodes);
                 for (AgentNode node : nodes) {
                     node.ok("stop", "--yes");
                 }
@@ -93,10 +93,10 @@ class RestoredDatabasesIT {
         }
     }
 
-    private static void assertRows(List<AgentNode> nodes) throws Exception {
+    private static void assertRows(FormerBuild former, List<AgentNode> nodes) throws Exception {
         for (AgentNode node : nodes) {
             for (String name : DATABASES) {
-                assertThat(node.ok("sql", name, "-c", "SELECT v FROM t").out()).contains(name + "=1000");
+                assertThat(former.sql(node, name, "SELECT v FROM t").out()).contains(name + "=1000");
             }
         }
     }
