@@ -112,6 +112,15 @@ class SqlFrameworksIT {
         assertAccounts("dee", "eve");
     }
 
+    @Test
+    void failedAlembicMigrationLeavesForeignKeysOn() throws Exception {
+        deploy(Framework.SQLALCHEMY);
+        start(Framework.SQLALCHEMY.create).awaitSuccess();
+        Files.delete(directory.resolve("alembic.ini"));
+        start("sh -c '! " + Framework.SQLALCHEMY.migrate + "'").awaitSuccess();
+        assertThat(query("PRAGMA quorlite_foreign_keys")).isEqualTo("1");
+    }
+
     /** {@code SqlClientsTest} checks the same for Django. */
     @ParameterizedTest
     @EnumSource(names = {"SPRING_FLYWAY", "SQLALCHEMY", "PRISMA", "KNEX"})
