@@ -9,6 +9,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Locale;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /**
  * Hides Quorlite's internal tables and views, whose names start with {@code _quorlite}, and keeps clients from using
@@ -52,6 +53,11 @@ public final class ReservedNames {
             SqlFunctions.DATA_VERSION);
 
     private static final String NOT_RESERVED = " WHERE name NOT LIKE '" + PREFIX.replace("_", "\\_") + "%' ESCAPE '\\'";
+
+    /** Matches the text that a rewrite inserts: a view with the replaced text in a comment, or a join with a view. */
+    private static final Pattern REWRITTEN = Pattern.compile(
+            PREFIX + "\\w+/\\*(.*?)\\*/| \\(SELECT type, name FROM " + PREFIX + "\\w+\\) NATURAL JOIN ",
+            Pattern.DOTALL);
 
     private ReservedNames() {}
 
@@ -149,8 +155,10 @@ public final class ReservedNames {
                     : VIEWS_BY_TABLE.get(tokens.name().toLowerCase(Locale.ROOT));
             if (view != null) {
                 boolean ofTemp = qualified && sql.regionMatches(true, qualifier, "temp", 0, 4);
-                shown.append(sql, copied, qualified ? qualifier : tokens.start());
-                shown.append(ofTemp ? TEMP_SCHEMA : view);
+                int start = qualified ? qualifier : tokens.start();
+                String replaced = sql.substring(start, tokens.end()).replace("*/", "* /");
+                shown.append(sql, copied, start).append(ofTemp ? TEMP_SCHEMA : view);
+                shown.append("/*").append(replaced).append("*/"); // for originalLabel
                 copied = tokens.end();
             }
             if (tokens.is('.')) {
@@ -191,6 +199,14 @@ public final class ReservedNames {
             }
         }
         return copied == 0 ? sql : shown.append(sql, copied, sql.length()).toString();
+    }
+
+    /**
+     * Returns the label that a result column would have without the rewrites. SQLite labels an unnamed expression with
+     * its text.
+     */
+    static String originalLabel(String label) {
+        return label.contains(PREFIX) ? REWRITTEN.matcher(label).replaceAll("$1") : label;
     }
 
     private static boolean isSchema(String name) {

@@ -88,8 +88,9 @@ final class ResultRowReader {
         List<Column> described = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             int column = i;
+            String label = text(statement.safeRun((db, pointer) -> db.column_name(pointer, column)), "");
             described.add(new Column(
-                    text(statement.safeRun((db, pointer) -> db.column_name(pointer, column)), ""),
+                    ReservedNames.originalLabel(label),
                     statement.safeRun((db, pointer) -> db.column_decltype(pointer, column)),
                     statement.safeRun((db, pointer) -> db.column_table_name(pointer, column)),
                     constraints != null && constraints.isNullable(i + 1) == ResultSetMetaData.columnNoNulls,

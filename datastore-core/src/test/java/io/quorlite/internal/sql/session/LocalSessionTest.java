@@ -198,6 +198,22 @@ class LocalSessionTest extends SessionContract {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "(SELECT count(*) FROM sqlite_schema)",
+                "(SELECT count(*) FROM main.SQLITE_MASTER)",
+                "(SELECT max(sqlite_master.name) FROM sqlite_master)",
+                "(SELECT max(rowid) FROM sqlite_schema)",
+                "'_quorlite_schema'"
+            })
+    void labelsUnnamedColumnWithItsOriginalText(String expression) throws SessionException {
+        try (Session session = open()) {
+            Rows result = rows(session, "SELECT " + expression);
+            assertThat(result.columns().get(0).label()).isEqualTo(expression);
+        }
+    }
+
     @Test
     void rejectsReservedNames() throws SessionException {
         try (Session session = open()) {
