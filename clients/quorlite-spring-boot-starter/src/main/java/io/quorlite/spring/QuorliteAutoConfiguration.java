@@ -23,6 +23,9 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.LivenessState;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.logging.LogLevel;
+import org.springframework.boot.logging.LoggerConfiguration;
+import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
@@ -43,6 +46,7 @@ import org.springframework.core.env.Environment;
 public final class QuorliteAutoConfiguration {
     private static final Logger LOG = Loggers.getLogger(QuorliteAutoConfiguration.class);
     private static final Duration LOG_INTERVAL = Duration.ofSeconds(10);
+    private static final String RAFT_LOGGER = "io.quorlite.sofajraft";
 
     QuorliteAutoConfiguration() {}
 
@@ -52,9 +56,11 @@ public final class QuorliteAutoConfiguration {
     QuorliteNode quorliteNode(
             QuorliteProperties properties,
             ObjectProvider<Consumer<QuorliteNode.Builder>> customizers,
+            ObjectProvider<LoggingSystem> logging,
             ApplicationEventPublisher events,
             Environment environment)
             throws Exception {
+        logging.ifUnique(QuorliteAutoConfiguration::silenceRaftLibrary);
 
         // Spring's own shutdown hook waits for the start, so an instance without a quorum would ignore SIGTERM.
         Thread abort = new Thread(Thread.currentThread()::interrupt, "quorlite-abort-start");
@@ -86,6 +92,14 @@ public final class QuorliteAutoConfiguration {
             } catch (IllegalStateException exiting) {
                 LOG.debug("the JVM is exiting", exiting);
             }
+        }
+    }
+
+    /** Turns off SOFAJRaft's log of every failed call, unless the application has set a level for that logger. */
+    private static void silenceRaftLibrary(LoggingSystem logging) {
+        LoggerConfiguration logger = logging.getLoggerConfiguration(RAFT_LOGGER);
+        if (logger == null || logger.getConfiguredLevel() == null) {
+            logging.setLogLevel(RAFT_LOGGER, LogLevel.OFF);
         }
     }
 

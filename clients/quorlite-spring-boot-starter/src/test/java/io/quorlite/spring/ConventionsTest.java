@@ -26,15 +26,19 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.jdbc.DataSourceAutoConfiguration;
 import org.springframework.boot.context.properties.bind.DataObjectPropertyName;
 import org.springframework.boot.diagnostics.FailureAnalysis;
+import org.springframework.boot.logging.LogLevel;
+import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.boot.test.autoconfigure.data.jdbc.AutoConfigureDataJdbc;
 import org.springframework.boot.test.autoconfigure.jdbc.AutoConfigureJdbc;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
@@ -192,6 +196,26 @@ class ConventionsTest {
             createTable(context.getBean(QuorliteDataSource.class));
         }
         assertThat(folder).isEmptyDirectory();
+    }
+
+    @ParameterizedTest
+    @CsvSource({", OFF", "ERROR, ERROR"})
+    void silencesTheRaftLibraryUnlessItsLevelIsSet(@Nullable LogLevel configured, LogLevel expected) {
+        String logger = "io.quorlite.sofajraft";
+        LoggingSystem logging = LoggingSystem.get(ConventionsTest.class.getClassLoader());
+        logging.setLogLevel(logger, configured);
+        try (var context = new AnnotationConfigApplicationContext()) {
+            context.getEnvironment()
+                    .getPropertySources()
+                    .addFirst(new MapPropertySource("test", Map.of("quorlite.temporary", "true")));
+            context.getBeanFactory().registerSingleton("loggingSystem", logging);
+            context.register(Application.class);
+            context.refresh();
+            assertThat(logging.getLoggerConfiguration(logger).getEffectiveLevel())
+                    .isEqualTo(expected);
+        } finally {
+            logging.setLogLevel(logger, LogLevel.OFF);
+        }
     }
 
     @Test
