@@ -53,12 +53,22 @@ class ReleaseFolderPackagesIT {
                         "quorlite-V-linux-aarch64.cdx.json",
                         "quorlite_V_amd64.deb",
                         "quorlite-V.tgz",
+                        "quorlite-V-manual.tar.gz",
                         "maven",
                         "RELEASE-NOTES.md",
                         "SHA256SUMS");
         assertThat(release.shell("cut -d ' ' -f 3 SHA256SUMS | sort"))
                 .isEqualTo(release.shell("find * -type f ! -name SHA256SUMS | sort"));
         assertThat(downloads.resolve("RELEASE-NOTES.md")).content().doesNotContainPattern("]\\((?!https?://)");
+    }
+
+    @Test
+    void manualContainsItsExamples() throws Exception {
+        ReleaseFolder release = ReleaseFolder.download(downloads);
+
+        assertThat(release.shell("tar -tf quorlite-*-manual.tar.gz | cut -d / -f 2-")
+                        .lines())
+                .contains("docs/README.md", "docs/examples/compose.yaml", "docs/examples/spring-jpa/pom.xml");
     }
 
     @Test
