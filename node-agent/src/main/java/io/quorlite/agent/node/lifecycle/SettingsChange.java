@@ -64,6 +64,15 @@ public record SettingsChange(DataFolder folder, Path file, AdminClient node, Dur
                         "saved, but backups FAIL until " + folder.root().resolve(text) + " exists; create or mount it");
             }
         }
+        if (runs
+                && wanted.containsKey(SettingKey.BACKUP_INCLUDE_CA)
+                && BackupSettings.isTrue(own.withAssigned(complete), SettingKey.BACKUP_INCLUDE_CA)
+                && Files.notExists(folder.pki())) {
+            states.put(
+                    SettingKey.BACKUP_INCLUDE_CA,
+                    "saved, but has no effect, because the cluster has no CA of its own; back up any certificate"
+                            + " files separately");
+        }
         return states;
     }
 

@@ -75,8 +75,7 @@ public record BackupSettings(
         }
         Path root = dataDirectory.toAbsolutePath().normalize();
         String passphraseFile = config.text(SettingKey.BACKUP_PASSPHRASE_FILE, () -> "");
-        boolean includeCa = isTrue(config, SettingKey.BACKUP_INCLUDE_CA);
-        if (includeCa && passphraseFile.isEmpty()) {
+        if (isTrue(config, SettingKey.BACKUP_INCLUDE_CA) && passphraseFile.isEmpty()) {
             throw config.invalid(
                     SettingKey.BACKUP_INCLUDE_CA,
                     "needs backup.passphraseFile, because only an encrypted backup can carry the CA's private key");
@@ -96,8 +95,13 @@ public record BackupSettings(
                 directory.equals(root.resolve(DIRECTORY_DEFAULT).toString()),
                 passphraseFile.isEmpty() ? null : root.resolve(passphraseFile),
                 isTrue(config, SettingKey.BACKUP_COMPRESS),
-                includeCa,
+                includesCa(config),
                 S3Settings.of(config, root));
+    }
+
+    /** Returns whether backups carry the cluster's CA. {@code backup.includeCa} has no effect if there is no CA. */
+    public static boolean includesCa(Configuration config) {
+        return isTrue(config, SettingKey.BACKUP_INCLUDE_CA) && config.isSecured();
     }
 
     /** Reads a setting that is true or false. */

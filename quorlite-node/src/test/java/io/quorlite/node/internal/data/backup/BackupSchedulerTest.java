@@ -64,7 +64,12 @@ class BackupSchedulerTest {
 
             Path passphrase = Files.writeString(folder.resolve("passphrase"), "correct horse battery staple\n");
             settings.set(settings(Map.of(
-                    SettingKey.BACKUP_PASSPHRASE_FILE, passphrase.toString(), SettingKey.BACKUP_INCLUDE_CA, "true")));
+                    SettingKey.TLS_MODE,
+                    "auto",
+                    SettingKey.BACKUP_PASSPHRASE_FILE,
+                    passphrase.toString(),
+                    SettingKey.BACKUP_INCLUDE_CA,
+                    "true")));
             BackupStatus again = await(store, status -> status.failure() == null);
             assertThat(again.file()).endsWith(".db.enc");
             Path encrypted = Path.of(String.valueOf(again.file()));

@@ -74,7 +74,7 @@ public record ContinuousSettings(
                 passphraseFile.isEmpty()
                         ? null
                         : dataDirectory.toAbsolutePath().normalize().resolve(passphraseFile),
-                BackupSettings.isTrue(config, SettingKey.BACKUP_INCLUDE_CA),
+                BackupSettings.includesCa(config),
                 drill,
                 config.text(SettingKey.BACKUP_CONTINUOUS_CONTINUES).strip(),
                 bootstrap);

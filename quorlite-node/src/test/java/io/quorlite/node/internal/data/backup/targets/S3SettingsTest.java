@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorlite.node.internal.data.backup.BackupSettings;
+import io.quorlite.node.internal.data.backup.continuous.ContinuousSettings;
 import io.quorlite.node.internal.host.config.Configuration;
 import io.quorlite.node.internal.host.config.SettingKey;
 import io.quorlite.node.internal.host.config.SettingText;
@@ -12,6 +13,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -78,6 +80,24 @@ class S3SettingsTest {
                 .startsWith(key.path())
                 .doesNotContain("hunter2");
         assertThat(SettingText.shown(key, value)).doesNotContain("hunter2");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"auto, true", "none, false"})
+    void backupsIncludeTheCaOnlyIfTheClusterHasOne(String tlsMode, boolean included) {
+        Configuration config = Configuration.load(
+                Map.of(
+                        SettingKey.TLS_MODE, tlsMode,
+                        SettingKey.BACKUP_INCLUDE_CA, "true",
+                        SettingKey.BACKUP_PASSPHRASE_FILE, "passphrase",
+                        SettingKey.BACKUP_CONTINUOUS_TARGET, "/mnt/b"),
+                Map.of(),
+                DATA.resolve("config.yaml"));
+
+        ContinuousSettings continuous = Objects.requireNonNull(ContinuousSettings.of(config, DATA));
+
+        assertThat(continuous.includeCa()).isEqualTo(included);
+        assertThat(BackupSettings.of(config, DATA).includeCa()).isEqualTo(included);
     }
 
     @Test
