@@ -19,6 +19,7 @@ import io.quorlite.node.internal.admin.routes.BackupRoute;
 import io.quorlite.node.internal.admin.routes.ClusterCaRoute;
 import io.quorlite.node.internal.data.backup.BackupCatalog;
 import io.quorlite.node.internal.data.backup.BackupInputs;
+import io.quorlite.node.internal.data.backup.BackupSettings;
 import io.quorlite.node.internal.data.backup.VerifiedFile;
 import io.quorlite.node.internal.data.backup.format.Packing;
 import io.quorlite.node.internal.data.backup.targets.BackupTargets;
@@ -115,6 +116,10 @@ final class BackupCreateCommand extends AgentCommand {
         reject(
                 includeCa && passphrase == null,
                 "--include-ca needs --passphrase-file: only an encrypted backup can carry the CA's private key");
+        // The setting entrusts the CA's key to the node's passphrase, and not to one from --passphrase-file.
+        if (given == null && passphrase != null && BackupSettings.of(folder()).includeCa()) {
+            includeCa = true;
+        }
         Packing packing = new Packing(
                 compress || (toS3 && format == BackupFormat.QUORLITE),
                 passphrase,

@@ -133,7 +133,7 @@ public enum SettingKey {
             "backup.includeCa",
             "",
             "false",
-            "whether scheduled and continuous backups carry the cluster's CA; needs backup.passphraseFile"),
+            "whether the backups that backup.passphraseFile encrypts carry the cluster's CA; needs that setting"),
     BACKUP_CONTINUOUS_TARGET(
             "backup.continuous.target",
             "",
