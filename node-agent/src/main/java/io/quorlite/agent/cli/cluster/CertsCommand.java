@@ -9,11 +9,13 @@ import io.quorlite.agent.cli.output.OutputForm;
 import io.quorlite.agent.cli.output.TextTable;
 import io.quorlite.agent.node.ExitCode;
 import io.quorlite.node.internal.admin.routes.CertificateOperations;
+import io.quorlite.node.internal.admin.routes.CertificateOperations.AuthorityStatus;
 import io.quorlite.node.internal.admin.routes.CertificateOperations.CertificateStatus;
 import io.quorlite.node.internal.admin.routes.CertificateOperations.CertificatesStatus;
 import io.quorlite.node.internal.admin.routes.CertificateOperations.Revocation;
 import io.quorlite.node.internal.admin.routes.CertificateOperations.RotationRequest;
 import io.quorlite.node.internal.admin.routes.CertificateOperations.RotationStatus;
+import io.quorlite.node.internal.cluster.pki.ClusterCa;
 import io.quorlite.node.internal.cluster.pki.SpkiPin;
 import io.quorlite.node.internal.host.config.DurationText;
 import io.quorlite.node.internal.support.http.Json;
@@ -154,7 +156,12 @@ public final class CertsCommand extends GroupCommand {
         public ExitCode execute() {
             long seconds = DurationText.parse("--keep-old", keepOld, "s").toSeconds();
             if (!undo) {
-                warnOfIssuedCertificates(seconds);
+                CertificatesStatus before =
+                        AdminClients.open(this).get("/v1/certs", CertificatesStatus.class, timeout(LIMIT));
+                if (before.rotation() == null) {
+                    confirmLossOfSuppliedCa(before);
+                    warnOfIssuedCertificates(before, seconds);
+                }
             }
             CertificatesStatus status = Json.read(
                     AdminClients.open(this)
@@ -177,11 +184,20 @@ public final class CertsCommand extends GroupCommand {
             return ExitCode.OK;
         }
 
-        private void warnOfIssuedCertificates(long keepOldSeconds) {
-            CertificatesStatus before =
-                    AdminClients.open(this).get("/v1/certs", CertificatesStatus.class, timeout(LIMIT));
+        private void confirmLossOfSuppliedCa(CertificatesStatus before) {
+            for (AuthorityStatus ca : before.authorities()) {
+                if (!ClusterCa.isGenerated(ca.subject())) {
+                    Confirmation.ask(
+                            this,
+                            "The cluster uses your own CA, " + ca.subject() + ". A rotation creates a self-signed CA,"
+                                    + " and the cluster cannot return to yours afterwards. Replace your CA?");
+                }
+            }
+        }
+
+        private void warnOfIssuedCertificates(CertificatesStatus before, long keepOldSeconds) {
             List<String> affected = issued(before, Set.of("valid", "expiring"));
-            if (before.rotation() == null && !affected.isEmpty()) {
+            if (!affected.isEmpty()) {
                 Confirmation.warn(
                         this,
                         "these certificates stop working "

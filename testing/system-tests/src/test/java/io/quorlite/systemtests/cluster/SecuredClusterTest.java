@@ -205,7 +205,7 @@ class SecuredClusterTest {
     @Order(5)
     void caRotationCanBeUndoneDuringGracePeriod() throws Exception {
         Credentials old = ca.issue(client());
-        cluster.node(2).ok("certs", "rotate-ca", "--keep-old", "1h");
+        cluster.node(2).ok("certs", "rotate-ca", "--keep-old", "1h", "--yes");
         Waiting.until("the grace period", LIMIT, SecuredClusterTest::isInGracePeriod);
         assertThat(allAreSignedBy(SpkiPin.of(ca.certificate()).toString()))
                 .as("the nodes keep the CA that old clients trust")
@@ -237,7 +237,7 @@ class SecuredClusterTest {
                     .matches(Outcome::letIn);
         }
 
-        cluster.node(1).ok("certs", "rotate-ca", "--keep-old", "1s");
+        cluster.node(1).ok("certs", "rotate-ca", "--keep-old", "1s", "--yes");
 
         awaitRotated();
         String now = signing();

@@ -38,6 +38,7 @@ import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
  */
 public final class ClusterCa {
     static final Duration LIFETIME = Duration.ofDays(3653); // ten years
+    private static final String GENERATED_NAME = "quorlite cluster CA ";
     private static final int RSA_BITS_MIN = 2048;
     private static final int EC_BITS_MIN = 256;
     private static final int KEY_CERT_SIGN = 5; // the index of keyCertSign in the key usage bits, RFC 5280 4.2.1.3
@@ -56,7 +57,7 @@ public final class ClusterCa {
         Instant from = now.minus(LeafCertificates.BACK_DATED);
         X500Name name = new X500NameBuilder(BCStyle.INSTANCE)
                 .addRDN(BCStyle.O, "quorlite " + LeafIdentity.hex(clusterId))
-                .addRDN(BCStyle.CN, "quorlite cluster CA " + now.getEpochSecond())
+                .addRDN(BCStyle.CN, GENERATED_NAME + now.getEpochSecond())
                 .build();
         try {
             X509v3CertificateBuilder builder = new JcaX509v3CertificateBuilder(
@@ -77,6 +78,11 @@ public final class ClusterCa {
         } catch (CertIOException | NoSuchAlgorithmException e) {
             throw new CertificateException("cannot create the cluster's CA", e);
         }
+    }
+
+    /** Returns whether a subject, in the form of RFC 2253, is that of a CA which a cluster has generated. */
+    public static boolean isGenerated(String subject) {
+        return subject.startsWith("CN=" + GENERATED_NAME);
     }
 
     /**
