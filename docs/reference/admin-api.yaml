@@ -3224,7 +3224,7 @@ components:
           description: The earliest time at which old client certificates stop working.
         clientFilesReady:
           type: boolean
-          description: Whether `pki/` contains the files that clients need after the rotation.
+          description: Whether the nodes already issue client certificates from the new CA.
     RotationRequest:
       description: A request to rotate the CA.
       type: object

@@ -22,6 +22,7 @@ import io.quorlite.internal.storage.directory.DirectoryInUseException;
 import io.quorlite.internal.storage.sqlite.CorruptDatabaseException;
 import io.quorlite.node.internal.admin.api.NodeStatus;
 import io.quorlite.node.internal.cluster.settings.SharedSettings;
+import io.quorlite.node.internal.data.restore.CaChoice;
 import io.quorlite.node.internal.data.restore.RecoverySequence;
 import io.quorlite.node.internal.data.restore.SurvivorRecovery;
 import io.quorlite.node.internal.host.config.DataFolder;
@@ -252,8 +253,7 @@ public final class RecoverCommand extends AgentCommand {
                         + SuggestedCommands.on("that node", "join --reset <token>"));
                 progress.say(
                         "A join does not keep the old settings, so repeat options such as --name and --advertise.");
-                progress.say("Clients can keep their certificates; admins need the new admin.crt and admin.key in "
-                        + folder.pki());
+                progress.say(hint(CaChoice.CERTIFICATES_KEPT));
             } else {
                 progress.say(
                         own.name() + " is stopped. Start it with its usual command. Then add the other members again,"

@@ -412,7 +412,7 @@ public final class RestoreCommand extends AgentCommand {
                     + " would continue as the old cluster (split brain). Reset those that do not rejoin: "
                     + SuggestedCommands.on("each of them", "reset --yes"));
         }
-        restore.ca().outcome(folder).forEach(progress::say);
+        restore.ca().outcome().forEach(text -> progress.say(hint(text)));
         restore.continuation().outcome().forEach(progress::say);
         restore.settings().describe().forEach(progress::say);
         if (aside != null) {

@@ -126,13 +126,12 @@ public final class CertsCommand extends GroupCommand {
         String step = rotation.phase().equals("believe")
                 ? "Step 1 of 2: all nodes trust both CAs and issue new client certificates"
                 : "Step 2 of 2: all nodes get new certificates, then the old CA is dropped";
-        String clients =
-                ".\nClients over TCP need the new ca.crt, client.crt and client.key (admins: admin.crt and admin.key) from pki/"
-                        + (rotation.clientFilesReady() ? ", which are ready" : ", which are not ready yet")
-                        + (rotation.keepOldUntil() == null
-                                ? ""
-                                : ".\nUpdate and restart them by " + rotation.keepOldUntil()
-                                        + "; their old files work until then");
+        String clients = ".\nClients over TCP need new certificates from 'certs issue', which "
+                + (rotation.clientFilesReady() ? "can issue them now" : "cannot issue them yet")
+                + (rotation.keepOldUntil() == null
+                        ? ""
+                        : ".\nUpdate and restart the clients by " + rotation.keepOldUntil()
+                                + "; their old files work until then");
         return "CA " + SpkiPin.parse(rotation.from()).brief() + " is being replaced by "
                 + SpkiPin.parse(rotation.to()).brief() + (rotation.undone() ? " (rollback)" : "") + ".\n" + step
                 + (rotation.waitingFor().isEmpty() ? "" : ".\nWaiting for " + String.join(", ", rotation.waitingFor()))

@@ -69,6 +69,13 @@ class CertsCommandTest {
     }
 
     @Test
+    void rotationSendsClientsToCertsIssueAndNotToTheNodesKeys() throws Exception {
+        assertThat(rotate(GENERATED)).isZero();
+
+        assertThat(out.toString()).contains("certs issue").doesNotContain("pki/");
+    }
+
+    @Test
     void rotationReplacesAGeneratedCaWithoutConfirmation() throws Exception {
         assertThat(rotate(GENERATED)).isZero();
 

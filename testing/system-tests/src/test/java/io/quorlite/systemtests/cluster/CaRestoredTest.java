@@ -84,7 +84,7 @@ class CaRestoredTest {
             restored.kill();
             assertThat(restored.ok("restore", backup.toString(), "--passphrase-file", passphrase, "--yes", "--new-ca")
                             .out())
-                    .contains("The CA in the backup was not used", "need the new ca.crt");
+                    .contains("The CA in the backup was not used", "needs a new certificate", "certs issue");
             assertThat(Files.readString(restored.pki("ca.crt"))).isNotEqualTo(Files.readString(lost.pki("ca.crt")));
         }
     }

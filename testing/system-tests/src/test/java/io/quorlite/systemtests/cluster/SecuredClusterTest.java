@@ -211,7 +211,7 @@ class SecuredClusterTest {
                 .as("the nodes keep the CA that old clients trust")
                 .isTrue();
         assertThat(cluster.node(1).ok("certs", "status").out())
-                .contains("is being replaced", "Update and restart them by");
+                .contains("is being replaced", "Update and restart the clients by");
         assertThat(cluster.node(1).exits(9, "certs", "rotate-ca").err())
                 .contains("a CA rotation is already in progress");
         assertThat(probe.connect(Port.ETCD, old, client()))

@@ -85,8 +85,7 @@ public final class CertificateOperations {
      * @param waitingFor the members that have not completed this phase
      * @param keepOldUntil the earliest time at which old client certificates stop working, in RFC 3339; null if it is
      *     unknown
-     * @param clientFilesReady whether the node's {@code pki/} directory contains the certificate files that clients
-     *     need after the rotation
+     * @param clientFilesReady whether the nodes already issue client certificates from the new CA
      */
     public record RotationStatus(
             String phase,

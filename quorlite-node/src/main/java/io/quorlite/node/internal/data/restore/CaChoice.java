@@ -1,5 +1,7 @@
 package io.quorlite.node.internal.data.restore;
 
+import io.quorlite.common.internal.Advice;
+import io.quorlite.common.internal.Step;
 import io.quorlite.internal.auth.AccessState;
 import io.quorlite.node.internal.cluster.pki.ExportedCa;
 import io.quorlite.node.internal.cluster.pki.PkiDirectory;
@@ -11,6 +13,7 @@ import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.IOException;
 import java.security.cert.CertificateException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -18,14 +21,23 @@ import org.jspecify.annotations.Nullable;
  * Decides whether the cluster that {@code restore} creates gets the backup's CA or a new one, and reports the result.
  */
 public final class CaChoice {
+    /** The message for a recovered cluster that has kept its CA. */
+    public static final Advice CERTIFICATES_KEPT = Advice.of(
+            "Clients can keep their certificates. An admin with a copy of an old node's certificate needs a new one: ",
+            Step.of("certs issue", "NAME --role admin --dir DIR"));
+
     private final @Nullable ExportedCa kept;
 
     /** Why the backup's CA is not used; empty if it is used or the backup has none. */
     private final String whyUnused;
 
-    private CaChoice(@Nullable ExportedCa kept, String whyUnused) {
+    /** Whether the restored node uses TLS. */
+    private final boolean secured;
+
+    private CaChoice(@Nullable ExportedCa kept, String whyUnused, boolean secured) {
         this.kept = kept;
         this.whyUnused = whyUnused;
+        this.secured = secured;
     }
 
     /**
@@ -37,13 +49,13 @@ public final class CaChoice {
      */
     public static CaChoice of(byte @Nullable [] exported, boolean newCa, NodeSettings node, String source) {
         if (exported == null) {
-            return new CaChoice(null, "");
+            return new CaChoice(null, "", node.secured());
         }
         if (newCa || !node.secured()) {
-            return new CaChoice(null, newCa ? "--new-ca was given" : "this node runs without TLS");
+            return new CaChoice(null, newCa ? "--new-ca was given" : "this node runs without TLS", node.secured());
         }
         try {
-            return new CaChoice(ExportedCa.parse(exported, Instant.now()), "");
+            return new CaChoice(ExportedCa.parse(exported, Instant.now()), "", true);
         } catch (CertificateException e) {
             throw new AgentException(
                     ErrorKind.IDENTITY,
@@ -63,8 +75,8 @@ public final class CaChoice {
             return this;
         }
         return isNewer && kept.isRetiredIn(later.records())
-                ? new CaChoice(null, "the cluster has replaced that CA since the backup")
-                : new CaChoice(kept.withRevocations(later.records()), "");
+                ? new CaChoice(null, "the cluster has replaced that CA since the backup", secured)
+                : new CaChoice(kept.withRevocations(later.records()), "", secured);
     }
 
     /** Returns the names of the clients whose certificates stay valid. */
@@ -99,17 +111,22 @@ public final class CaChoice {
      * Returns the messages that tell the operator, after a restore, which CA the cluster has and which new certificate
      * files are needed.
      */
-    public List<String> outcome(DataFolder folder) {
+    public List<CharSequence> outcome() {
         if (kept != null) {
             return List.of(
-                    "The cluster kept the CA in the backup (" + kept.pin() + "). Clients can keep their certificates;"
-                            + " admins need the new admin.crt and admin.key in " + folder.pki(),
+                    Advice.of("The cluster kept the CA in the backup (" + kept.pin() + "). ", CERTIFICATES_KEPT),
                     "Clients also still trust the old cluster's nodes, so make sure that those nodes stay down."
                             + (kept.isRotating() ? " The CA rotation in the backup continues." : ""));
         }
-        String newFiles = "Clients over TCP need the new ca.crt, client.crt and client.key in " + folder.pki();
-        return whyUnused.isEmpty()
-                ? List.of(newFiles)
-                : List.of("The CA in the backup was not used, because " + whyUnused + ".", newFiles);
+        List<CharSequence> messages = new ArrayList<>();
+        if (!whyUnused.isEmpty()) {
+            messages.add("The CA in the backup was not used, because " + whyUnused + ".");
+        }
+        if (secured) {
+            messages.add(Advice.of(
+                    "The cluster has a new CA, so each client over TCP needs a new certificate: ",
+                    Step.of("certs issue", "NAME --dir DIR")));
+        }
+        return messages;
     }
 }
