@@ -50,7 +50,7 @@ public final class StatusTable {
                             .append('\n'));
         }
         for (ClusterStatus.Warning warning : status.warnings()) {
-            text.append(colours.yellow("WARNING: "))
+            text.append(colours.yellow("WARNING: " + warning.code() + ": "))
                     .append(hints.apply(warning.advice()))
                     .append('\n');
         }

@@ -227,7 +227,7 @@ public final class JoinCommand extends AgentCommand {
                 .filter(warning -> warning.code().equals(Warning.ARBITER_HEAP))
                 .toList();
         StatusTable.leaderPreference(cluster).lines().forEach(progress::say);
-        warnings.forEach(warning -> progress.say("WARNING: " + warning.text()));
+        warnings.forEach(warning -> progress.say("WARNING: " + warning.code() + ": " + warning.text()));
         progress.lastStep(
                 "NewMember",
                 new Result(

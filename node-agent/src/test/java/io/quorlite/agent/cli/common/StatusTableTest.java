@@ -246,7 +246,7 @@ class StatusTableTest {
 
         assertThat(StatusTable.of(cluster, false, NOW, Colours.OFF, CharSequence::toString))
                 .startsWith("CLUSTER c1f2-77aa   HA no (2 voters tolerate 0 failures)\nrevision")
-                .endsWith("WARNING: 2 voters tolerate 0 failures: …\n");
+                .endsWith("WARNING: W-TWO-VOTERS: 2 voters tolerate 0 failures: …\n");
     }
 
     @Test
@@ -283,7 +283,7 @@ class StatusTableTest {
                         NOW,
                         Colours.OFF,
                         text -> text.toString().toUpperCase(Locale.ROOT)))
-                .contains("leader domain: rack a", "n2: NOT REACHABLE", "WARNING: SLOW DISK", "DEGRADED: NO QUORUM");
+                .contains("leader domain: rack a", "n2: NOT REACHABLE", "W-TEST: SLOW DISK", "DEGRADED: NO QUORUM");
     }
 
     @Test

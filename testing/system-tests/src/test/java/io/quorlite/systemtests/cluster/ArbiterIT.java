@@ -41,7 +41,7 @@ class ArbiterIT {
                             .all())
                     .contains(
                             "client endpoints: " + a.url() + "," + b.url() + "\n",
-                            "WARNING: the heap of the arbiter n3");
+                            "WARNING: W-ARBITER-HEAP: the heap of the arbiter n3");
             assertThat(a.ok("members", "-o", "wide").out())
                     .contains("arbiter", b.url())
                     .doesNotContain(arbiter.url());

@@ -58,7 +58,7 @@ class GoldenPathTest {
                         "certificate issued for n2",
                         "promoted to voter",
                         "HA: no (2 voters tolerate 0 failures). Add one more node.");
-        assertThat(n1.ok("status").out()).contains("WARNING: 2 voters tolerate 0 failures");
+        assertThat(n1.ok("status").out()).contains("WARNING: W-TWO-VOTERS: 2 voters tolerate 0 failures");
         // Any member can issue and accept tokens.
         CommandResult third =
                 cluster.node(3).ok(cluster.node(3).joining(cluster.node(2).token(), "-o", "json"));

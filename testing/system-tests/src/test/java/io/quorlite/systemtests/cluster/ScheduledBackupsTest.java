@@ -48,7 +48,7 @@ class ScheduledBackupsTest {
                 }
             }
             Waiting.until(
-                    "a warning", LIMIT, () -> leader.run("status").out().contains("WARNING: automatic backup failed"));
+                    "a warning", LIMIT, () -> leader.run("status").out().contains("W-BACKUP-FAILED: automatic backup"));
             assertThat(leader.log() + other.log()).contains("scheduled backup to " + file + " failed");
             assertThat(files(other)).as("what a failure leaves").isNotEmpty();
         }
