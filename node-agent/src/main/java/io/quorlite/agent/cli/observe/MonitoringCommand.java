@@ -45,6 +45,8 @@ public final class MonitoringCommand extends GroupCommand {
     static final class Export extends AgentCommand {
         private static final Duration CALL = Duration.ofSeconds(10);
         private static final String HOLDER = "prometheus";
+        private static final String HTTP = "http://";
+        private static final String HTTPS = "https://";
         private static final String SCRAPE = "prometheus.yml";
         private static final String RULES = "quorlite-rules.yml";
         private static final String DASHBOARD = "quorlite-dashboard.json";
@@ -89,7 +91,7 @@ public final class MonitoringCommand extends GroupCommand {
             for (ExportedFile file : files) {
                 written.add(file.write(target));
             }
-            say(scrape, written, certificate);
+            say(scrape, written, certificate, hasAdminPorts(status));
             return ExitCode.OK;
         }
 
@@ -128,6 +130,23 @@ public final class MonitoringCommand extends GroupCommand {
             if (global.certificate == null || global.endpoint != null) {
                 return new ScrapeConfiguration.Tls(own.caFile(), own.certificateFile(), own.keyFile(), true);
             }
+            return givenTls();
+        }
+
+        /** Returns Prometheus's TLS files for nodes whose certificates come from the operator's CA. */
+        private ScrapeConfiguration.Tls tlsOfOperatorsCa() {
+            if (global.caCertificate == null || global.certificate == null || global.key == null) {
+                throw new AgentException(
+                        ErrorKind.USAGE,
+                        "NO_CLUSTER_CA",
+                        "Cannot issue a certificate for Prometheus: the nodes serve https, but the cluster has no CA of"
+                                + " its own.",
+                        "Name Prometheus's files with --cacert, --cert and --key.");
+            }
+            return givenTls();
+        }
+
+        private ScrapeConfiguration.Tls givenTls() {
             ClientCertificate.Files given = ClientCertificate.files(global, folder());
             return new ScrapeConfiguration.Tls(
                     absolute(given.authority()),
@@ -147,9 +166,12 @@ public final class MonitoringCommand extends GroupCommand {
         }
 
         private ScrapeConfiguration scrape(ClusterStatus status, ExternalDirectory own) {
-            boolean secured = status.members().stream().anyMatch(member -> member.adminAddress() != null);
+            boolean secured = hasAdminPorts(status);
+            boolean https = status.members().stream()
+                    .anyMatch(member -> clientAddress(member, HTTPS).findAny().isPresent()
+                            && clientAddress(member, HTTP).findAny().isEmpty());
             List<ScrapeConfiguration.Target> targets = status.members().stream()
-                    .flatMap(member -> address(member, secured)
+                    .flatMap(member -> address(member, secured, https)
                             .map(address -> new ScrapeConfiguration.Target(address, member.name())))
                     .toList();
             if (targets.isEmpty()) {
@@ -159,18 +181,28 @@ public final class MonitoringCommand extends GroupCommand {
             return new ScrapeConfiguration(
                     cluster == null ? LeafIdentity.shortId(status.clusterId()) : cluster,
                     targets,
-                    secured ? tls(own) : null);
+                    secured ? tls(own) : https ? tlsOfOperatorsCa() : null);
+        }
+
+        private static boolean hasAdminPorts(ClusterStatus status) {
+            return status.members().stream().anyMatch(member -> member.adminAddress() != null);
         }
 
         /**
-         * Returns the address from which Prometheus scrapes a member, or an empty stream if it is unknown. With TLS,
-         * this is the admin port, which serves both etcd-compatible and Quorlite metrics. A plaintext cluster has no
-         * admin port, so the client port is used.
+         * Returns the address from which Prometheus scrapes a member, or an empty stream if it is unknown. In a cluster
+         * with its own CA, this is the admin port, which serves both etcd-compatible and Quorlite metrics. Other
+         * clusters have no admin port, so the client port is used.
          */
-        private static Stream<String> address(MemberStatus member, boolean secured) {
-            return secured
-                    ? Stream.ofNullable(member.adminAddress())
-                    : member.clientUrls().stream().limit(1).map(url -> url.replaceFirst("^http://", ""));
+        private static Stream<String> address(MemberStatus member, boolean secured, boolean https) {
+            return secured ? Stream.ofNullable(member.adminAddress()) : clientAddress(member, https ? HTTPS : HTTP);
+        }
+
+        /** Returns the host and port of the member's first client URL that begins with {@code scheme}, if any. */
+        private static Stream<String> clientAddress(MemberStatus member, String scheme) {
+            return member.clientUrls().stream()
+                    .filter(url -> url.startsWith(scheme))
+                    .limit(1)
+                    .map(url -> url.substring(scheme.length()));
         }
 
         private static Path absolute(Path file) {
@@ -179,7 +211,8 @@ public final class MonitoringCommand extends GroupCommand {
 
         record Result(String job, List<String> files) {}
 
-        private void say(ScrapeConfiguration scrape, List<Path> written, @Nullable Outcome certificate) {
+        private void say(
+                ScrapeConfiguration scrape, List<Path> written, @Nullable Outcome certificate, boolean adminPorts) {
             if (global.output.isMachine()) {
                 printResult(
                         "Monitoring",
@@ -210,9 +243,10 @@ public final class MonitoringCommand extends GroupCommand {
             if (scrape.tls() != null) {
                 out().println("The Prometheus user must be able to read "
                         + scrape.tls().key() + ". " + scrape.tls().access());
-            } else {
+            }
+            if (!adminPorts) {
                 out().println(
-                                "These nodes run without TLS and expose only the etcd-compatible metrics, so rules and"
+                                "These nodes have no admin port and expose only the etcd-compatible metrics, so rules and"
                                         + " panels for Quorlite's own metrics will have no data, unless you scrape a --listen-metrics port instead.");
             }
         }
