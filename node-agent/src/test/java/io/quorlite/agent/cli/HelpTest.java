@@ -134,6 +134,12 @@ class HelpTest {
                 .doesNotContain("storage.*", "storage.sqlStatementTimeout");
     }
 
+    @Test
+    void configSetHelpSaysWhichSettingsTheClusterStores() {
+        assertThat(output("config", "set", "--help-all").replaceAll("\\s+", " "))
+                .contains("The cluster stores the settings for compaction and backups");
+    }
+
     private static String output(String... arguments) {
         StringWriter out = new StringWriter();
         assertThat(CommandLines.execute(Map.of(), parser -> parser.setOut(new PrintWriter(out)), arguments))
