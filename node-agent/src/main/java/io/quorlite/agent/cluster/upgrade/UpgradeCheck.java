@@ -9,8 +9,10 @@ import io.quorlite.node.internal.admin.api.MemberStatus;
 import io.quorlite.node.internal.admin.api.SettingList;
 import io.quorlite.node.internal.admin.client.AdminClient;
 import io.quorlite.node.internal.data.backup.BackupStatus;
+import io.quorlite.node.internal.data.backup.LastManualBackup;
 import io.quorlite.node.internal.host.config.Configuration;
 import io.quorlite.node.internal.host.config.DataFolder;
+import io.quorlite.node.internal.host.config.DurationText;
 import io.quorlite.node.internal.host.config.SettingKey;
 import io.quorlite.node.internal.host.config.Sizes;
 import io.quorlite.node.internal.host.config.Version;
@@ -165,16 +167,22 @@ public final class UpgradeCheck {
         }
         Long age = backup.ageSeconds();
         String text = age == null ? "no scheduled backup exists yet" : backup.age() + " old";
-        return age == null || age > BACKUP_AGE_MAX.toSeconds()
-                ? new Finding(
-                        "last backup",
-                        text,
-                        Verdict.WARN,
-                        Advice.of(
-                                "run ",
-                                Step.of("backup create"),
-                                " before you upgrade; this check sees only scheduled backups"))
-                : pass("last backup", text);
+        if (age != null && age <= BACKUP_AGE_MAX.toSeconds()) {
+            return pass("last backup", text);
+        }
+        LastManualBackup manual = backup.manual();
+        if (manual != null && manual.ageSeconds() <= BACKUP_AGE_MAX.toSeconds()) {
+            String manualAge = DurationText.format(Duration.ofSeconds(Math.max(1, manual.ageSeconds())));
+            return pass("last backup", "a manual backup, " + manualAge + " old; check that you have its file");
+        }
+        return new Finding(
+                "last backup",
+                text,
+                Verdict.WARN,
+                Advice.of(
+                        "run ",
+                        Step.of("backup create"),
+                        " before you upgrade; a node before 0.7 does not report that backup to this check"));
     }
 
     private static Finding diskSpace(Host host) {

@@ -104,6 +104,17 @@ class UpgradeStatusTest {
         assertThat(verdicts(without, NEW, 1L << 40)).isEqualTo("last backup, settings");
     }
 
+    private static ClusterStatus withManualBackup(long ageSeconds) {
+        String backup = "\"backup\":{\"manual\":{\"node\":\"n1\",\"ageSeconds\":" + ageSeconds + "}}";
+        return changed(cluster("0.7", NEW), "\"members\"", backup + ",\"members\"");
+    }
+
+    @Test
+    void checkAcceptsARecentManualBackup() {
+        assertThat(verdicts(withManualBackup(60), NEW, 1L << 40)).isEqualTo("settings");
+        assertThat(verdicts(withManualBackup(27 * 3_600L), NEW, 1L << 40)).isEqualTo("last backup, settings");
+    }
+
     @Test
     void rejectsSkippedVersionDowngradeAndFinalizedRollback() {
         NodeBinary old = NodeBinary.of(
