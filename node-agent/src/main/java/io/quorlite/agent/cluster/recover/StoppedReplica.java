@@ -103,7 +103,8 @@ public record StoppedReplica(DataFolder folder, LogPosition position, LogHistory
 
     private @Nullable NodeStatus fetchStatus(Member member, Function<PeerAddress, AdminClient> members) {
         if (!Files.exists(folder.pki().resolve("node.crt"))) {
-            return null; // a plaintext cluster has no admin port
+            requireNotListening(member, "this node has no certificate for an admin port");
+            return null;
         }
         NodeSettings settings = NodeSettings.of(
                 Configuration.load(Map.of(), Map.of(), folder.config()), folder.root(), "", "quorlite-cluster");
@@ -112,22 +113,26 @@ public record StoppedReplica(DataFolder folder, LogPosition position, LogHistory
         try {
             return members.apply(admin).nodeStatus(Duration.ofMillis(CALL_MILLIS));
         } catch (AgentException e) {
-            requireDown(member, e);
+            if (e.kind() != ErrorKind.UNREACHABLE) { // the member responded, for example about an expired certificate
+                throw listening(member, e.getMessage());
+            }
+            requireNotListening(member, e.getMessage());
             return null;
         }
     }
 
-    /**
-     * Refuses the recovery if a member whose status request failed may still be running: it responded with an error,
-     * for example about an expired certificate, or its Raft port accepts connections.
-     */
-    private static void requireDown(Member member, AgentException error) {
-        if (error.kind() != ErrorKind.UNREACHABLE || Peers.acceptsConnections(member.peerAddress(), CALL_MILLIS)) {
-            throw running(
-                    member,
-                    "a process is listening at the address of " + member.name() + ", but its status cannot be queried: "
-                            + error.getMessage() + ". Stop that node");
+    /** Refuses the recovery if the Raft port of a member whose status is unknown accepts connections. */
+    private static void requireNotListening(Member member, @Nullable String reason) {
+        if (Peers.acceptsConnections(member.peerAddress(), CALL_MILLIS)) {
+            throw listening(member, reason);
         }
+    }
+
+    private static AgentException listening(Member member, @Nullable String reason) {
+        return running(
+                member,
+                "a process is listening at the address of " + member.name() + ", but its status cannot be queried: "
+                        + reason + ". Stop that node");
     }
 
     private static AgentException running(Member member, String problem) {
