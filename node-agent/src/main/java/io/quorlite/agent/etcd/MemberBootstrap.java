@@ -75,8 +75,7 @@ record MemberBootstrap(
         if (action == StartAction.OPEN) {
             return resume(flags, folder);
         }
-        // A leftover request must not apply to later data.
-        DurableFile.delete(DataFile.FORCE_NEW_CLUSTER.in(folder.root()));
+        consumeForceRequests(flags, folder);
         Optional<Replicas> replicas = EtcdReplicas.of(flags);
         if (replicas.isPresent()) {
             MemberBootstrap bootstrap = new EtcdReplicas(port).bootstrap(replicas.get(), folder, founder);
@@ -193,24 +192,50 @@ record MemberBootstrap(
 
     private static MemberBootstrap resume(FlagValues flags, DataFolder folder)
             throws IOException, InterruptedException {
-        Path request = DataFile.FORCE_NEW_CLUSTER.in(folder.root());
-        if (flags.isOn(FORCE_NEW_CLUSTER) || Files.exists(request)) {
-            LogPosition old = QuorumLoss.inspect(folder.root());
-            if (old.members().size() != 1) {
-                RecoverySequence.run(new SurvivorRecovery(folder, old), () -> true)
-                        .log();
-            }
-        }
+        forceIfRequested(flags, folder);
         try (StoppedDirectory directory = StoppedDirectory.open(folder.root())) {
             if (!directory.identity().name().equals(flags.text(NAME))) {
                 directory.rename(flags.text(NAME));
             }
-            DurableFile.delete(request);
+            consumeForceRequests(flags, folder);
             MemberIdentity identity = directory.identity();
             PeerAddress address = identity.networked()
                     ? identity.self().peerAddress()
                     : flags.urls(INITIAL_ADVERTISE_PEER_URLS).get(0).address();
             return new MemberBootstrap(identity.clusterToken(), address, List.of(), null, false);
+        }
+    }
+
+    private static void forceIfRequested(FlagValues flags, DataFolder folder) throws IOException, InterruptedException {
+        boolean byFile = DataFile.FORCE_NEW_CLUSTER.existsIn(folder.root());
+        if (!byFile && !flags.isOn(FORCE_NEW_CLUSTER)) {
+            return;
+        }
+        LogPosition old = QuorumLoss.inspect(folder.root());
+        if (old.members().size() == 1) {
+            return;
+        }
+        if (byFile || !DataFile.FORCE_FLAG_SEEN.existsIn(folder.root())) {
+            RecoverySequence.run(new SurvivorRecovery(folder, old), () -> true).log();
+        } else {
+            LOG.warn(
+                    "ignoring {}, because the previous start also had it, and a leftover flag would split the cluster;"
+                            + " to force a new cluster again, start once without the flag, and then with it",
+                    FORCE_NEW_CLUSTER);
+        }
+    }
+
+    /**
+     * Keeps this start's requests to force a new cluster from applying to a later start. That includes a request
+     * without effect, because a single or joining member may have peers by its next start.
+     */
+    private static void consumeForceRequests(FlagValues flags, DataFolder folder) throws IOException {
+        DurableFile.delete(DataFile.FORCE_NEW_CLUSTER.in(folder.root()));
+        Path seen = DataFile.FORCE_FLAG_SEEN.in(folder.root());
+        if (!flags.isOn(FORCE_NEW_CLUSTER)) {
+            DurableFile.delete(seen);
+        } else if (Files.notExists(seen)) {
+            DurableFile.replace(seen, "");
         }
     }
 

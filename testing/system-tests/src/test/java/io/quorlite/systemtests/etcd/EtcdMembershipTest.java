@@ -100,6 +100,30 @@ class EtcdMembershipTest {
     }
 
     @Test
+    void leftoverForceFlagIsIgnoredUntilOneStartWithoutIt() throws Exception {
+        String force = "--force-new-cluster";
+        try (EtcdProcess first = new EtcdProcess(folder, "m1");
+                EtcdProcess second = new EtcdProcess(folder, "m2")) {
+            first.start(force).awaitReady();
+            first.etcdctl("member add m2 --peer-urls=" + second.peerUrl);
+            second.start(initialCluster(first, second), "--initial-cluster-state=existing")
+                    .awaitReady();
+
+            first.stop();
+            first.start(force).awaitReady();
+            assertThat(first.etcdctl("member list").lines()).hasSize(2);
+            assertThat(first.output()).contains("ignoring " + force);
+
+            first.stop();
+            first.start().awaitReady();
+            second.kill();
+            first.kill();
+            first.start(force).awaitReady();
+            assertThat(first.etcdctl("member list").lines()).hasSize(1);
+        }
+    }
+
+    @Test
     void refusesToShareAClusterWithEtcd() throws Exception {
         try (EtcdProcess etcd = new EtcdProcess(folder, "etcd");
                 EtcdProcess quorlite = new EtcdProcess(folder, "quorlite")) {
