@@ -16,6 +16,7 @@ import io.quorlite.internal.storage.directory.DivergedMarker;
 import io.quorlite.internal.storage.directory.InterruptedRecovery;
 import io.quorlite.internal.storage.directory.MemberIdentity;
 import io.quorlite.internal.storage.directory.RestoreRevision;
+import io.quorlite.members.ExpectedMember;
 import io.quorlite.mvcc.Bytes;
 import io.quorlite.mvcc.KeyRange;
 import io.quorlite.mvcc.KeyValue;
@@ -101,6 +102,25 @@ class QuorumLossTest {
             MemberStore survivor = cluster.open("n3", cluster.config("n3").build());
             assertThat(put(survivor, "lock", "held")).isGreaterThan(lostToken);
             assertThat(survivor.status().compactRevision()).isGreaterThan(lostToken);
+        }
+    }
+
+    @Test
+    void survivorDropsMemberThatWasAddedButNeverStarted() throws Exception {
+        try (GrowingCluster cluster = three()) {
+            assertThat(get(cluster.leader().memberOrders().add(new ExpectedMember(4, cluster.address("n4"), false))))
+                    .isEqualTo(MemberOutcome.DONE);
+            write(cluster, WRITES);
+            cluster.awaitEqual();
+            cluster.stop("n1");
+            cluster.stop("n2");
+            cluster.stop("n3");
+
+            QuorumLoss.forceNewGroup(cluster.directory("n3"), NEW_CLUSTER);
+
+            MemberStore survivor = cluster.open("n3", cluster.config("n3").build());
+            assertHasAllWrites(survivor);
+            assertThat(survivor.memberOrders().expected()).isEmpty();
         }
     }
 

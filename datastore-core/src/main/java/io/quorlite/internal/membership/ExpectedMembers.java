@@ -83,6 +83,11 @@ public final class ExpectedMembers {
                 .orElse(new Known(0, List.of()));
     }
 
+    /** Returns the write that empties the list, for a member that continues alone in a new cluster. */
+    public static SystemTxn clearing() {
+        return new SystemTxn(List.of(), List.of(new Change(RECORD, null)));
+    }
+
     /**
      * Replaces the stored list of members that were added but have not started. Completes with false, and changes
      * nothing, if the list has changed since {@code before} was read.

@@ -8,6 +8,7 @@ import io.quorlite.internal.kv.state.StoreState;
 import io.quorlite.internal.kvstore.ClusterReassignment;
 import io.quorlite.internal.kvstore.SqliteStores;
 import io.quorlite.internal.kvstore.salvage.SalvagedStore;
+import io.quorlite.internal.membership.ExpectedMembers;
 import io.quorlite.internal.migration.checksum.ChecksumReports;
 import io.quorlite.internal.raft.RaftRemains;
 import io.quorlite.internal.sql.common.CommitGroupPosition;
@@ -147,6 +148,7 @@ public final class Salvage {
                     apply(state, new Command.SystemWrite(SystemTxn.put(LOSSY_RECORD, backup.value())));
                 }
             }
+            apply(state, new Command.SystemWrite(ExpectedMembers.clearing()));
             Instant now = Instant.now();
             apply(
                     state,

@@ -10,6 +10,7 @@ import io.quorlite.internal.kvstore.ClusterReassignment;
 import io.quorlite.internal.kvstore.SqliteStores;
 import io.quorlite.internal.kvstore.file.StoreFile;
 import io.quorlite.internal.kvstore.table.StorePosition;
+import io.quorlite.internal.membership.ExpectedMembers;
 import io.quorlite.internal.migration.checksum.SurvivorChecksums;
 import io.quorlite.internal.raft.StoppedMember;
 import io.quorlite.internal.support.Loggers;
@@ -85,19 +86,26 @@ final class SingleNodeRecovery {
         member.becomeSurvivor(
                 position.appliedIndex(),
                 position.appliedTerm(),
-                member.hasLog() ? List.of(skipRevisions(position.revision())) : List.of());
+                member.hasLog() ? List.of(firstEntry(position.revision())) : List.of());
         stepHook.passed("log");
         data.replaceIdentity(identity.survivorDone());
         log.warn("{} is now the only member of cluster {}", identity.name(), MemberIdentity.hex(identity.clusterId()));
     }
 
-    /** Returns a log entry that skips the revisions, and so the fencing tokens, that the lost members may have used. */
-    private static byte[] skipRevisions(long revision) {
+    /**
+     * Returns a log entry that skips the revisions, and so the fencing tokens, that the lost members may have used. The
+     * entry also drops the members that were added but have not started, which the old log may still add.
+     */
+    private static byte[] firstEntry(long revision) {
         Instant now = Instant.now();
         Command raise = new Command.Authenticated(
                 Caller.HOST,
                 new Command.RaiseRevision(new RestoreRevision(now, 0).ofNewCluster(revision, now, revision)));
-        return CommandCodec.encode(List.of(new Proposal(new RequestId(new SecureRandom().nextLong(), 0), raise)), 64);
+        Command clear = new Command.SystemWrite(ExpectedMembers.clearing());
+        long origin = new SecureRandom().nextLong();
+        return CommandCodec.encode(
+                List.of(new Proposal(new RequestId(origin, 0), clear), new Proposal(new RequestId(origin, 1), raise)),
+                128);
     }
 
     /** Returns offline access to the Raft log in {@code data}. */
