@@ -74,6 +74,14 @@ class QuorumGuardTest {
     }
 
     @Test
+    void refusesToDemoteOnlyMemberWithoutAdvisingToWipeIt() {
+        assertThat(refusal(DEMOTE, 1, "1 voter leader"))
+                .hasValueSatisfying(text -> assertThat(text)
+                        .contains("n1 is the only member", "Add a node first")
+                        .doesNotContain("delete", "reset"));
+    }
+
+    @Test
     void refusesMembershipChangeWithoutQuorum() {
         assertThat(refusal(REMOVE, 2, "1 voter leader", "2 voter offline", "3 spare"))
                 .contains("Refused: the cluster has 1 of the 2 healthy voters needed for a quorum,"

@@ -87,6 +87,10 @@ public final class QuorumGuard {
 
     private String onlyVoter(Action action, long memberId) {
         String name = names.apply(memberId);
+        if (members.size() == 1 && action == Action.DEMOTE) {
+            return "Refused: " + name + " is the only member, so no other node can take over as voter and leader. Add"
+                    + " a node first, or stop " + name + " for the maintenance.";
+        }
         return members.size() == 1
                 ? "Refused: " + name + " holds the only copy of the data; " + action.verb
                         + " it would delete the cluster. To wipe it: " + Step.of("reset")
