@@ -209,7 +209,7 @@ public final class Node implements AutoCloseable {
                     activity.record(Event.Kind.BACKUP, "manual backup created on " + settings.name());
                     LastManualBackup.publish(store.system(), settings.name(), Instant.now());
                 });
-        Routes routes = AdminRoutes.create(local, status, running, server, secured, defragmentation)
+        Routes routes = AdminRoutes.create(local, status, running, server, folder, secured, defragmentation)
                 .add("GET", BackupScheduleRoute.PATH, schedule::show)
                 .add("POST", BackupScheduleRoute.PATH, schedule::change);
         backups.addTo(routes, () -> Security.exportCa(security, store));

@@ -124,6 +124,18 @@ class EtcdMembershipTest {
     }
 
     @Test
+    void commandsForTokensAndCertificatesAdviseEtcdsProcedures() throws Exception {
+        try (EtcdProcess member = new EtcdProcess(folder, "m1")) {
+            member.start().awaitReady();
+
+            assertThat(member.agent(2, "add-node"))
+                    .contains("etcdctl member add")
+                    .doesNotContain(" init");
+            assertThat(member.agent(2, "certs")).contains("your own CA").doesNotContain(" init");
+        }
+    }
+
+    @Test
     void refusesToShareAClusterWithEtcd() throws Exception {
         try (EtcdProcess etcd = new EtcdProcess(folder, "etcd");
                 EtcdProcess quorlite = new EtcdProcess(folder, "quorlite")) {

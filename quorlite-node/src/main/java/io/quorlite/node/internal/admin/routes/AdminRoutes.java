@@ -16,6 +16,8 @@ import io.quorlite.node.internal.cluster.join.Admissions;
 import io.quorlite.node.internal.cluster.join.JoinRequest;
 import io.quorlite.node.internal.cluster.pki.CaRotation;
 import io.quorlite.node.internal.cluster.pki.NodeSecurity;
+import io.quorlite.node.internal.host.config.DataFolder;
+import io.quorlite.node.internal.host.config.NodeLauncher;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ErrorKind;
 import java.nio.file.Path;
@@ -35,6 +37,7 @@ public final class AdminRoutes {
     private final StatusSource status;
     private final RunningConfiguration configuration;
     private final RunningServer etcd;
+    private final DataFolder folder;
     private final @Nullable Secured secured;
 
     private AdminRoutes(
@@ -42,7 +45,9 @@ public final class AdminRoutes {
             StatusSource status,
             RunningConfiguration configuration,
             RunningServer etcd,
+            DataFolder folder,
             @Nullable Secured secured) {
+        this.folder = folder;
         this.secured = secured;
         this.node = node;
         this.status = status;
@@ -66,9 +71,10 @@ public final class AdminRoutes {
             StatusSource status,
             RunningConfiguration configuration,
             RunningServer etcd,
+            DataFolder folder,
             @Nullable Secured secured,
             DefragRoute defragmentation) {
-        return new AdminRoutes(node, status, configuration, etcd, secured).routes(defragmentation);
+        return new AdminRoutes(node, status, configuration, etcd, folder, secured).routes(defragmentation);
     }
 
     private Routes routes(DefragRoute defragmentation) {
@@ -141,7 +147,14 @@ public final class AdminRoutes {
         return routes;
     }
 
-    private static Object notSecured() {
+    private Object notSecured() {
+        if (NodeLauncher.of(folder) == NodeLauncher.ETCD_COMMAND) {
+            throw new AgentException(
+                    ErrorKind.USAGE,
+                    "PLAIN_TEXT",
+                    "This node runs as the etcd command, so it has no join tokens and no CA of its own.",
+                    "Add members with etcdctl member add, and issue certificates with your own CA.");
+        }
         throw new AgentException(
                 ErrorKind.USAGE,
                 "PLAIN_TEXT",
@@ -149,9 +162,7 @@ public final class AdminRoutes {
                         + " nodes cannot join it.",
                 Advice.of(
                         "Stop the node and convert it into the first node of a cluster, keeping its data:" + " ",
-                        Step.of("init").in(Path.of("DIR")),
-                        "\n"
-                                + "If the node runs as the etcd command, its launcher issues the certificates; add members with etcdctl member add."));
+                        Step.of("init").in(Path.of("DIR"))));
     }
 
     public record MemberList(List<MemberStatus> members) {}

@@ -19,6 +19,7 @@ import io.quorlite.node.internal.admin.server.HandlerThreads;
 import io.quorlite.node.internal.admin.server.Routes;
 import io.quorlite.node.internal.data.backup.BackupState;
 import io.quorlite.node.internal.host.config.Configuration;
+import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.server.internal.access.OperationGroup;
 import io.quorlite.system.SystemTxn;
 import io.quorlite.testing.Prometheus;
@@ -72,7 +73,8 @@ class NodeMetricsTest {
         status = new StatusSource(node);
         RunningConfiguration configuration =
                 new RunningConfiguration(configuration(), this::configuration, (key, next) -> {});
-        routes = AdminRoutes.create(node, status, configuration, server, null, new DefragRoute(node, null));
+        routes = AdminRoutes.create(
+                node, status, configuration, server, new DataFolder(folder), null, new DefragRoute(node, null));
     }
 
     private Configuration configuration() {
