@@ -10,6 +10,7 @@ import io.quorlite.agent.cli.lifecycle.JoinCommand;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -17,10 +18,29 @@ import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /**
- * Builds and runs the picocli parser. Every option can also be set by an environment variable, and every failure is
- * reported with a message and an exit code.
+ * Builds and runs the picocli parser. An option can also be set by an environment variable, unless it overrides a
+ * safety check. Every failure is reported with a message and an exit code.
  */
 public final class CommandLines {
+    /** The options that count only on the command line, because a variable would apply unseen to every command. */
+    private static final Set<String> SAFETY_OVERRIDES = Set.of(
+            "--bare-etcd-db",
+            "--force",
+            "--i-accept-data-loss",
+            "--ignore-hash-mismatch",
+            "--no-encrypt",
+            "--no-foreign-keys",
+            "--no-undo",
+            "--other-cluster",
+            "--others-running",
+            "--reset",
+            "--revert-users",
+            "--stale",
+            "--trust-encrypted",
+            "--while-terminating",
+            "--without-unreachable",
+            "--yes");
+
     private CommandLines() {}
 
     /** Runs the command that {@code arguments} name and returns its exit code. */
@@ -72,10 +92,12 @@ public final class CommandLines {
 
     /**
      * Returns an option's default from the environment variable named {@code NODE_AGENT_} plus the option's long name,
-     * or null if it is unset.
+     * or null if it is unset or does not apply.
      */
     private static @Nullable String fromEnvironment(ArgSpec argument, Map<String, String> environment) {
-        if (!(argument instanceof OptionSpec option) || !option.longestName().startsWith("--")) {
+        if (!(argument instanceof OptionSpec option)
+                || !option.longestName().startsWith("--")
+                || SAFETY_OVERRIDES.contains(option.longestName())) {
             return null;
         }
         String name = option.longestName().substring(2).replace('-', '_').toUpperCase(Locale.ROOT);

@@ -296,6 +296,19 @@ class CommandsTest {
                 .contains(folder.toString());
     }
 
+    @ParameterizedTest
+    @CsvSource({"NODE_AGENT_FORCE, --force", "NODE_AGENT_YES, --yes"})
+    void readsNoSafetyOverrideFromEnvironment(String variable, String option) {
+        Boolean value = CommandLines.create(Map.of(variable, "true"))
+                .parseArgs("reset")
+                .subcommand()
+                .commandSpec()
+                .findOption(option)
+                .getValue();
+
+        assertThat(value).isFalse();
+    }
+
     @Test
     void joinRefusesDirectoryWithDataAndLeavesItUntouched() throws Exception {
         Files.writeString(folder.resolve("identity"), "cluster-id 9d00112233445566\nname n1\n");
