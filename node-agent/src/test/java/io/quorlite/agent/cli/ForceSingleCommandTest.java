@@ -1,6 +1,7 @@
 package io.quorlite.agent.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.internal.MemberStore;
@@ -12,10 +13,15 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs {@code recover force-single} on a directory without a configuration file, such as that of the etcd command. */
 @RealTime
@@ -25,16 +31,43 @@ class ForceSingleCommandTest {
 
     private final StringWriter output = new StringWriter();
 
-    private int forceSingle() {
+    private int run(String command) {
         PrintWriter writer = new PrintWriter(output);
         return CommandLines.execute(
-                Map.of(),
+                Map.of("NODE_AGENT_DATA_DIR", folder.toString()),
                 parser -> parser.setOut(writer).setErr(writer),
-                "recover",
-                "force-single",
-                "--i-accept-data-loss",
-                "--data-dir",
-                folder.toString());
+                command.split(" "));
+    }
+
+    private int forceSingle() {
+        return run("recover force-single --i-accept-data-loss");
+    }
+
+    private List<Path> files() throws IOException {
+        try (Stream<Path> files = Files.walk(folder)) {
+            return files.toList();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "recover force-single --i-accept-data-loss",
+                "recover set-addresses n1=127.0.0.2:2380",
+                "config set log.level=debug"
+            })
+    void rootLeavesItsFilesToTheOwnerOfTheData(String command) throws IOException {
+        assumeTrue(System.getProperty("user.name").equals("root"), "only root can give a file away");
+        MemberStore.open(DatastoreConfig.builder(folder).name("n1").build()).close();
+        for (Path file : files()) {
+            Files.setAttribute(file, "unix:uid", 4711);
+        }
+
+        assertThat(run(command)).as(output::toString).isZero();
+
+        for (Path file : files()) {
+            assertThat(Files.getAttribute(file, "unix:uid")).as("%s", file).isEqualTo(4711);
+        }
     }
 
     @Test

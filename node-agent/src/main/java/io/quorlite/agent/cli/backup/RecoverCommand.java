@@ -26,6 +26,7 @@ import io.quorlite.node.internal.data.restore.CaChoice;
 import io.quorlite.node.internal.data.restore.RecoverySequence;
 import io.quorlite.node.internal.data.restore.SurvivorRecovery;
 import io.quorlite.node.internal.host.config.DataFolder;
+import io.quorlite.node.internal.host.config.FileOwnership;
 import io.quorlite.node.internal.host.config.NodeLauncher;
 import io.quorlite.node.internal.host.config.SettingKey;
 import io.quorlite.node.internal.support.error.AgentException;
@@ -232,6 +233,8 @@ public final class RecoverCommand extends AgentCommand {
                 report = RecoverySequence.run(survivor, () -> accepted);
             } catch (CorruptDatabaseException e) {
                 throw StopAdvice.corruption(folder, e);
+            } finally {
+                FileOwnership.returnToOwner(folder);
             }
             String clusterId = survivor.clusterId();
             progress.done("new cluster", clusterId + " (was " + own.clusterId() + ")");

@@ -6,6 +6,7 @@ import io.quorlite.node.internal.host.config.Addresses;
 import io.quorlite.node.internal.host.config.ConfigFiles;
 import io.quorlite.node.internal.host.config.Configuration;
 import io.quorlite.node.internal.host.config.DataFolder;
+import io.quorlite.node.internal.host.config.FileOwnership;
 import io.quorlite.node.internal.host.config.SettingKey;
 import io.quorlite.node.internal.runtime.Peers;
 import io.quorlite.node.internal.setup.NodeSetup;
@@ -54,6 +55,7 @@ public final class AddressChange {
             }
             directory.move(addresses);
             Peers.move(folder, addresses);
+            FileOwnership.returnToOwner(folder);
             for (Member member : members) {
                 PeerAddress address = addresses.getOrDefault(member.id(), member.peerAddress());
                 changed.put(member.name(), address.toString());

@@ -2,6 +2,7 @@ package io.quorlite.agent.host.service;
 
 import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.node.internal.host.config.DataFolder;
+import io.quorlite.node.internal.host.config.FileOwnership;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.IOException;

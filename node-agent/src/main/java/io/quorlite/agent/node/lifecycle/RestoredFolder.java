@@ -8,6 +8,7 @@ import io.quorlite.internal.support.FileTrees;
 import io.quorlite.node.internal.host.config.ConfigFiles;
 import io.quorlite.node.internal.host.config.Configuration;
 import io.quorlite.node.internal.host.config.DataFolder;
+import io.quorlite.node.internal.host.config.FileOwnership;
 import io.quorlite.node.internal.host.config.InPlaceMove;
 import io.quorlite.node.internal.host.config.NodeLauncher;
 import io.quorlite.node.internal.host.config.SettingKey;
@@ -108,7 +109,7 @@ public final class RestoredFolder implements RestoreDestination {
             }
             Path aside = null;
             if (replaces) {
-                StagingFolders.copyOwnership(folder, staging);
+                FileOwnership.returnToOwner(folder, staging.root());
                 aside = OldData.replace(folder, staging);
             } else {
                 Files.setPosixFilePermissions(folder.root(), Files.getPosixFilePermissions(staging.root()));

@@ -1,6 +1,7 @@
 package io.quorlite.agent.node.lifecycle;
 
 import io.quorlite.common.internal.Step;
+import io.quorlite.internal.storage.files.DataFile;
 import io.quorlite.node.internal.admin.client.AdminClient;
 import io.quorlite.node.internal.admin.routes.AdminRoutes;
 import io.quorlite.node.internal.admin.routes.ContinuousBackupRoutes;
@@ -12,6 +13,7 @@ import io.quorlite.node.internal.data.backup.targets.BackupTargets;
 import io.quorlite.node.internal.host.config.ConfigFiles;
 import io.quorlite.node.internal.host.config.Configuration;
 import io.quorlite.node.internal.host.config.DataFolder;
+import io.quorlite.node.internal.host.config.FileOwnership;
 import io.quorlite.node.internal.host.config.SettingKey;
 import io.quorlite.node.internal.runtime.DirectoryHolder;
 import io.quorlite.node.internal.runtime.NodeSettings;
@@ -44,6 +46,7 @@ public record SettingsChange(DataFolder folder, Path file, AdminClient node, Dur
         NodeSettings.of(own.withAssigned(complete), folder.root(), "", "");
         boolean runs = DirectoryHolder.hasNode(folder);
         ConfigFiles.set(file, complete);
+        FileOwnership.returnToOwner(folder, DataFile.CONFIG_DROP_INS.in(folder.root()));
         Map<SettingKey, String> states = runs ? running(wanted) : stopped(wanted);
         for (SettingKey key : List.of(
                 SettingKey.BACKUP_CONTINUOUS_TARGET,

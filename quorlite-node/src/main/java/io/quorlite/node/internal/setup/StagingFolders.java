@@ -7,11 +7,7 @@ import io.quorlite.node.internal.host.config.InPlaceMove;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFileAttributeView;
-import java.nio.file.attribute.PosixFileAttributes;
-import java.util.stream.Stream;
 
 /** The directories in which a replacement for the files of a data directory is built. Stateless. */
 public final class StagingFolders {
@@ -43,24 +39,6 @@ public final class StagingFolders {
             return DirectoryLock.take(folder.root());
         } catch (IOException e) {
             throw new AgentException(ErrorKind.CONFLICT, "RUNS", "Nothing was moved: " + e.getMessage() + ".", "");
-        }
-    }
-
-    /**
-     * Gives the restored files the owner and group of the old data directory, because root may be restoring a node that
-     * runs as a service account.
-     */
-    public static void copyOwnership(DataFolder folder, DataFolder staging) throws IOException {
-        PosixFileAttributes old = Files.readAttributes(folder.root(), PosixFileAttributes.class);
-        if (old.owner().equals(Files.getOwner(staging.root()))) {
-            return;
-        }
-        try (Stream<Path> files = Files.walk(staging.root())) {
-            for (Path file : files.toList()) {
-                PosixFileAttributeView view = Files.getFileAttributeView(file, PosixFileAttributeView.class);
-                view.setOwner(old.owner());
-                view.setGroup(old.group());
-            }
         }
     }
 

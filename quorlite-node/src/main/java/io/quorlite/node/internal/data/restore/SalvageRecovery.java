@@ -13,6 +13,7 @@ import io.quorlite.node.internal.cluster.settings.Inventory;
 import io.quorlite.node.internal.cluster.settings.SharedSettings;
 import io.quorlite.node.internal.data.backup.continuous.UploadState;
 import io.quorlite.node.internal.host.config.DataFolder;
+import io.quorlite.node.internal.host.config.FileOwnership;
 import io.quorlite.node.internal.host.config.InPlaceMove;
 import io.quorlite.node.internal.host.config.SettingKey;
 import io.quorlite.node.internal.host.config.Sizes;
@@ -100,7 +101,7 @@ public final class SalvageRecovery implements RecoverySequence.Way, AutoCloseabl
     /** Leaves the node's certificates, which its next start replaces because they name the old cluster. */
     @Override
     public void apply() throws IOException {
-        StagingFolders.copyOwnership(folder, staging);
+        FileOwnership.returnToOwner(folder, staging.root());
         oldData = InPlaceMove.replaceData(folder.root(), staging.root());
     }
 
