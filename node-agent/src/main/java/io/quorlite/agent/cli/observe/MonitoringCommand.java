@@ -245,9 +245,9 @@ public final class MonitoringCommand extends GroupCommand {
                         + scrape.tls().key() + ". " + scrape.tls().access());
             }
             if (!adminPorts) {
-                out().println(
-                                "These nodes have no admin port and expose only the etcd-compatible metrics, so rules and"
-                                        + " panels for Quorlite's own metrics will have no data, unless you scrape a --listen-metrics port instead.");
+                out().println("These nodes have no admin port and expose only the etcd-compatible metrics, so rules"
+                        + " and panels for Quorlite's own metrics will have no data, unless you scrape a"
+                        + " --listen-metrics port instead.");
             }
         }
     }
