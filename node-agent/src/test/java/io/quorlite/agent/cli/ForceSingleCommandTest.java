@@ -33,10 +33,9 @@ class ForceSingleCommandTest {
 
     private int run(String command) {
         PrintWriter writer = new PrintWriter(output);
-        return CommandLines.execute(
-                Map.of("NODE_AGENT_DATA_DIR", folder.toString()),
-                parser -> parser.setOut(writer).setErr(writer),
-                command.split(" "));
+        String[] arguments = Stream.concat(Stream.of(command.split(" ")), Stream.of("--data-dir", folder.toString()))
+                .toArray(String[]::new);
+        return CommandLines.execute(Map.of(), parser -> parser.setOut(writer).setErr(writer), arguments);
     }
 
     private int forceSingle() {

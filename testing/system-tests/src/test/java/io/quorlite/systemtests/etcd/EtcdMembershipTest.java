@@ -131,7 +131,7 @@ class EtcdMembershipTest {
             assertThat(member.agent(2, "add-node"))
                     .contains("etcdctl member add")
                     .doesNotContain(" init");
-            assertThat(member.agent(2, "certs")).contains("your own CA").doesNotContain(" init");
+            assertThat(member.agent(2, "certs status")).contains("your own CA").doesNotContain(" init");
         }
     }
 
