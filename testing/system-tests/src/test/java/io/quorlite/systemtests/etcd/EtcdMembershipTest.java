@@ -132,6 +132,7 @@ class EtcdMembershipTest {
                     .contains("etcdctl member add")
                     .doesNotContain(" init");
             assertThat(member.agent(2, "certs status")).contains("your own CA").doesNotContain(" init");
+            assertThat(member.agent(2, "certs renew")).contains("your own CA");
         }
     }
 

@@ -138,7 +138,12 @@ public final class AdminRoutes {
         } else {
             routes.add("GET", "/v1/tokens", request -> notSecured())
                     .add("POST", "/v1/tokens", request -> notSecured())
+                    .add("DELETE", "/v1/tokens/{id}", request -> notSecured())
                     .add("POST", IssueRoute.PATH, request -> notSecured())
+                    .add("POST", "/v1/certs/renew", request -> notSecured())
+                    .add("POST", "/v1/certs/rotation", request -> notSecured())
+                    .add("DELETE", "/v1/certs/rotation", request -> notSecured())
+                    .add("POST", "/v1/certs/revoke/{name}", request -> notSecured())
                     .add("GET", "/v1/certs", request -> notSecured());
         }
         for (String probe : List.of("/health", "/livez", "/readyz", "/version", "/livez/{check}", "/readyz/{check}")) {
