@@ -29,7 +29,8 @@ class MonitoringCommandTest {
     Path exported;
 
     private int export(List<String> clientUrls, String... options) throws Exception {
-        ClusterStatus status = Json.read("""
+        ClusterStatus status =
+                Json.read("""
                 {"apiVersion":"node-agent/v1","kind":"%s","clusterId":"c1f277aa00000000","warnings":[],"alarms":[],
                  "members":[{"id":"1","name":"m1","role":"voter","state":"healthy","peerAddress":"m1.invalid:2380",
                  "message":"","clientUrls":["%s"]}]}

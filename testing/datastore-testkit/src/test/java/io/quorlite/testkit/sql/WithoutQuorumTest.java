@@ -55,7 +55,7 @@ class WithoutQuorumTest {
             }
             assertThat(state(() -> run(connection, "INSERT INTO t VALUES ('never')")))
                     .isEqualTo("08001");
-            assertThat(catchThrowableOfType(SQLException.class, () -> read(connection)))
+            assertThat((Throwable) catchThrowableOfType(SQLException.class, () -> read(connection)))
                     .hasFieldOrPropertyWithValue("SQLState", "08001")
                     .hasMessageContaining("no leader"); // the sql command derives its exit code from these words
             assertThat(read(stale)).isEmpty();

@@ -32,9 +32,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Two kube-apiservers share three nodes, each with a prefix, a user and a quota, as in docs/guides/hosted-control-planes.md. The
- * test fills and floods one tenant, and prints the other tenant's p99 with and without the flood. That ratio depends on
- * the machine, so it is checked only with {@code -Dquota.p99.ratio.max}.
+ * Two kube-apiservers share three nodes, each with a prefix, a user and a quota, as in
+ * docs/guides/hosted-control-planes.md. The test fills and floods one tenant, and prints the other tenant's p99 with
+ * and without the flood. That ratio depends on the machine, so it is checked only with {@code -Dquota.p99.ratio.max}.
  */
 @RealTime
 class HostedControlPlanesIT {
