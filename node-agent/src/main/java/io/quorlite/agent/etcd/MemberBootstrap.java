@@ -265,7 +265,9 @@ record MemberBootstrap(
         }
         throw new AgentException(
                 ErrorKind.UNREACHABLE,
-                "cannot fetch cluster info from peer urls " + problems + ". With " + INITIAL_CLUSTER_STATE
+                "cannot fetch cluster info from peer urls " + problems
+                        + ". If such a member runs, read its log, because it may have rejected this member's peer"
+                        + " certificate. With " + INITIAL_CLUSTER_STATE
                         + "=existing, " + INITIAL_CLUSTER + " must name a running member of the cluster");
     }
 

@@ -8,6 +8,8 @@ import io.quorlite.datastore.internal.MemberStore;
 import io.quorlite.replication.PeerAddress;
 import io.quorlite.testing.FreePorts;
 import io.quorlite.testing.RealTime;
+import io.quorlite.node.internal.host.config.DataFolder;
+import io.quorlite.node.internal.host.config.NodeLauncher;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -85,6 +87,22 @@ class ForceSingleCommandTest {
 
         assertThat(output.toString()).contains("a process is listening at the address of n2");
         assertThat(forceSingle()).as(output::toString).isZero();
+    }
+
+    @Test
+    void tellsUsersOfTheEtcdCommandToStopTheOtherMembersServices() throws IOException {
+        MemberStore.open(DatastoreConfig.builder(folder)
+                        .name("n1")
+                        .peer("n1", new PeerAddress("127.0.0.1", FreePorts.drawOne()))
+                        .peer("n2", new PeerAddress("127.0.0.1", FreePorts.drawOne()))
+                        .build())
+                .close();
+        NodeLauncher.ETCD_COMMAND.claim(new DataFolder(folder));
+
+        assertThat(forceSingle()).as(output::toString).isZero();
+        assertThat(output.toString())
+                .contains("stop the service or pod of n2 at 127.0.0.1")
+                .doesNotContain("node-agent stop");
     }
 
     @Test

@@ -126,8 +126,9 @@ final class BackupScheduleCommand extends AgentCommand {
     private static String next(BackupStatus status) {
         Duration left =
                 status.next() == null ? Duration.ZERO : Duration.between(Instant.now(), Instant.parse(status.next()));
-        return left.toSeconds() > 0 && status.failure() == null
-                ? "in " + DurationText.format(left)
-                : "within a few minutes";
+        if (status.failure() != null) {
+            return "a retry, within 1 h";
+        }
+        return left.toSeconds() > 0 ? "in " + DurationText.format(left) : "within about 10 min";
     }
 }

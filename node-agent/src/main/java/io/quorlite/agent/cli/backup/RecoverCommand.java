@@ -28,6 +28,7 @@ import io.quorlite.node.internal.data.restore.SurvivorRecovery;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.host.config.FileOwnership;
 import io.quorlite.node.internal.host.config.NodeLauncher;
+import io.quorlite.node.internal.host.config.NodeLauncher;
 import io.quorlite.node.internal.host.config.SettingKey;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ErrorKind;
@@ -242,7 +243,7 @@ public final class RecoverCommand extends AgentCommand {
                 progress.done("certificates", "moved the old cluster's certificates to " + survivor.oldCertificates());
             }
             List<Member> leftBehind = replica.otherMembers();
-            progress.say(retirementInstructions(leftBehind));
+            progress.say(retirementInstructions(folder, leftBehind));
             String target = SharedSettings.lastKnown(folder).text(SettingKey.BACKUP_CONTINUOUS_TARGET);
             if (!target.isEmpty()) {
                 progress.say("The continuous backup in " + target
@@ -279,7 +280,7 @@ public final class RecoverCommand extends AgentCommand {
      * instructions before it starts the recovered node, so that the operator sees them even if the start fails. The
      * other members could cause a split brain in either case.
      */
-    static String retirementInstructions(List<Member> leftBehind) {
+    static String retirementInstructions(DataFolder survivor, List<Member> leftBehind) {
         if (leftBehind.isEmpty()) {
             return "The old cluster had no other members.";
         }
@@ -288,10 +289,11 @@ public final class RecoverCommand extends AgentCommand {
                         + " could continue without this node (split brain). Members that reach this node detect the"
                         + " recovery and stop. To be safe, run these commands on each host before its node starts"
                         + " (add --data-dir if it is not the default):");
+        boolean isAgent = NodeLauncher.of(survivor) == NodeLauncher.AGENT;
         for (Member member : leftBehind) {
+            String where = member.name() + " at " + member.peerAddress().host();
             text.append("\n  ")
-                    .append(SuggestedCommands.on(
-                            member.name() + " at " + member.peerAddress().host(), "stop"))
+                    .append(isAgent ? SuggestedCommands.on(where, "stop") : "stop the service or pod of " + where)
                     .append("; ")
                     .append(SuggestedCommands.on(member.name(), "reset --yes"));
         }

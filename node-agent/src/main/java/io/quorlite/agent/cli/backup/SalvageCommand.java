@@ -90,7 +90,7 @@ final class SalvageCommand extends AgentCommand {
         } else {
             progress.done("old data", "moved to " + result.movedTo);
             if (!others.isEmpty()) {
-                progress.say(RecoverCommand.retirementInstructions(others));
+                progress.say(RecoverCommand.retirementInstructions(folder, others));
             }
             if (starts) {
                 NodeStatus status = new NodeStart(folder).begin().awaitReady(true, timeout(LIMIT));

@@ -217,7 +217,7 @@ public final class RecoveryPlanner {
                                 : " has the most up-to-date log that was read.")
                         + (unproven.isEmpty()
                                 ? ""
-                                : " Whether it has all writes of " + String.join(", ", unproven) + " is unknown."),
+                                : " It may lack writes that " + String.join(" or ", unproven) + " received."),
                 steps);
     }
 

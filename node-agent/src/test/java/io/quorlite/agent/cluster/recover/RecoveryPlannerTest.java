@@ -79,7 +79,7 @@ class RecoveryPlannerTest {
     void namesTheCopiesWhoseWritesMayBeMissing(String members, @Nullable String backups, @Nullable String unproven) {
         assertThat(RecoveryPlanner.plan(survey(members, backups, null), List.of())
                         .finding())
-                .endsWith(unproven == null ? "that was read." : "all writes of " + unproven + " is unknown.");
+                .endsWith(unproven == null ? "that was read." : "lack writes that " + unproven + " received.");
     }
 
     @Test
