@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorlite.datastore.DatastoreConfig;
 import io.quorlite.datastore.internal.MemberStore;
+import io.quorlite.node.internal.host.config.DataFolder;
+import io.quorlite.node.internal.host.config.NodeLauncher;
 import io.quorlite.replication.PeerAddress;
 import io.quorlite.testing.FreePorts;
 import io.quorlite.testing.RealTime;
-import io.quorlite.node.internal.host.config.DataFolder;
-import io.quorlite.node.internal.host.config.NodeLauncher;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

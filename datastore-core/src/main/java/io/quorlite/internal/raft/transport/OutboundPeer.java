@@ -286,7 +286,8 @@ final class OutboundPeer implements PeerConnection.Owner {
         }
         if (!reportedDown) {
             reportedDown = true;
-            // Not a warning: this happens in every join and every start of a cluster, and the status reports a lasting failure.
+            // Not a warning: this happens in every join and every start of a cluster, and the status reports a lasting
+            // failure.
             LOG.info(
                     "{} cannot connect to {} at {} and will keep retrying: {}",
                     self,

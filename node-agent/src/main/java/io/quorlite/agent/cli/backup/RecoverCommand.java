@@ -28,7 +28,6 @@ import io.quorlite.node.internal.data.restore.SurvivorRecovery;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.host.config.FileOwnership;
 import io.quorlite.node.internal.host.config.NodeLauncher;
-import io.quorlite.node.internal.host.config.NodeLauncher;
 import io.quorlite.node.internal.host.config.SettingKey;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ErrorKind;

@@ -55,7 +55,6 @@ public final class AddressChange {
             }
             directory.move(addresses);
             Peers.move(folder, addresses);
-            FileOwnership.returnToOwner(folder);
             for (Member member : members) {
                 PeerAddress address = addresses.getOrDefault(member.id(), member.peerAddress());
                 changed.put(member.name(), address.toString());
@@ -66,6 +65,9 @@ public final class AddressChange {
                                         ? " (unchanged)"
                                         : " (was " + member.peerAddress() + ")"));
             }
+        } finally {
+            FileOwnership.returnToOwner(
+                    folder); // after the close, because opening the lock file would release its lock
         }
         return changed;
     }

@@ -1,14 +1,22 @@
 package io.quorlite.node.internal.host.config;
 
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+import static java.util.Objects.requireNonNull;
+
 import io.quorlite.internal.storage.files.DataFile;
 import io.quorlite.internal.storage.files.FileModes;
 import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.nio.file.DirectoryIteratorException;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.Map;
+import java.nio.file.SecureDirectoryStream;
+import java.nio.file.attribute.GroupPrincipal;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.UserPrincipal;
+import java.nio.file.attribute.UserPrincipalLookupService;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -16,7 +24,8 @@ import java.util.stream.Stream;
  * otherwise.
  */
 public final class FileOwnership {
-    private static final String ATTRIBUTES = "unix:uid,nlink";
+    /** What no recovery writes. The backups may also be on a share that root cannot read. */
+    private static final Set<DataFile> UNCHANGED = Set.of(DataFile.BACKUPS, DataFile.OLD_DATA);
 
     private FileOwnership() {}
 
@@ -24,7 +33,9 @@ public final class FileOwnership {
     public static void returnToOwner(DataFolder folder) throws IOException {
         try (Stream<Path> entries = Files.list(folder.root())) {
             for (Path entry : entries.toList()) {
-                if (DataFile.named(String.valueOf(entry.getFileName())).isPresent()) {
+                if (DataFile.named(String.valueOf(entry.getFileName()))
+                        .filter(file -> !UNCHANGED.contains(file))
+                        .isPresent()) {
                     returnToOwner(folder, entry);
                 }
             }
@@ -49,31 +60,48 @@ public final class FileOwnership {
     }
 
     /**
-     * Changes the owner of {@code directory} and of all files below it that root owns. Does not follow symbolic links.
+     * Changes the owner of {@code path} and of all directories and regular files below it that root owns. Follows no
+     * symbolic link, even if the service account replaces a directory with a link in the meantime.
      */
-    public static void transferTo(int user, int group, Path directory) throws IOException {
-        try (Stream<Path> files = Files.walk(directory)) {
-            for (Path file : files.toList()) {
-                chown(user, group, file);
-            }
-        } catch (UncheckedIOException e) {
+    public static void transferTo(int user, int group, Path path) throws IOException {
+        UserPrincipalLookupService names = path.getFileSystem().getUserPrincipalLookupService();
+        var transfer = new Transfer(
+                names.lookupPrincipalByName("root"),
+                names.lookupPrincipalByName(Integer.toString(user)),
+                names.lookupPrincipalByGroupName(Integer.toString(group)));
+        Path entry = path.toAbsolutePath().normalize();
+        try (var parent = (SecureDirectoryStream<Path>) Files.newDirectoryStream(requireNonNull(entry.getParent()))) {
+            transfer.visit(parent, entry);
+        } catch (DirectoryIteratorException e) {
             throw e.getCause();
         }
     }
 
-    private static void chown(int user, int group, Path file) throws IOException {
-        try {
-            Map<String, Object> found = Files.readAttributes(file, ATTRIBUTES, LinkOption.NOFOLLOW_LINKS);
-            // Skip files with several hard links: otherwise the service account could gain ownership of any root-owned
-            // file by hard-linking it into this directory.
-            boolean own = Files.isDirectory(file, LinkOption.NOFOLLOW_LINKS)
-                    || Integer.valueOf(1).equals(found.get("nlink"));
-            if (own && Integer.valueOf(0).equals(found.get("uid"))) {
-                Files.setAttribute(file, "unix:gid", group, LinkOption.NOFOLLOW_LINKS);
-                Files.setAttribute(file, "unix:uid", user, LinkOption.NOFOLLOW_LINKS);
+    private record Transfer(UserPrincipal root, UserPrincipal user, GroupPrincipal group) {
+        void visit(SecureDirectoryStream<Path> parent, Path entry) throws IOException {
+            Path name = entry.getFileName();
+            try {
+                var view = parent.getFileAttributeView(name, PosixFileAttributeView.class, NOFOLLOW_LINKS);
+                PosixFileAttributes found = view.readAttributes();
+                if (found.isDirectory()) {
+                    try (SecureDirectoryStream<Path> directory = parent.newDirectoryStream(name, NOFOLLOW_LINKS)) {
+                        for (Path child : directory) {
+                            visit(directory, child);
+                        }
+                    }
+                }
+                if (found.owner().equals(root) && (found.isDirectory() || isOnlyLink(found, entry))) {
+                    view.setGroup(group);
+                    view.setOwner(user);
+                }
+            } catch (NoSuchFileException e) {
+                return; // deleted in the meantime
             }
-        } catch (NoSuchFileException e) {
-            return; // deleted in the meantime
+        }
+
+        /** The service account could gain any of root's files by hard-linking it into the data directory. */
+        private static boolean isOnlyLink(PosixFileAttributes found, Path file) throws IOException {
+            return found.isRegularFile() && Integer.valueOf(1).equals(Files.getAttribute(file, "unix:nlink"));
         }
     }
 }
