@@ -88,7 +88,8 @@ final class BackupScheduleCommand extends AgentCommand {
                 "every",
                 schedule.on()
                         ? interval(schedule)
-                        : "scheduled backups are off; to enable them: " + suggest("backup schedule", "on"));
+                        : "never, because scheduled backups are off; to enable them: "
+                                + suggest("backup schedule", "on"));
         line("last", last(status));
         if (status.file() != null) {
             line("", status.file() + " on " + status.node());

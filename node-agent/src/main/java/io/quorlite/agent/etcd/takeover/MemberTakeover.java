@@ -5,6 +5,7 @@ import io.quorlite.internal.etcdformat.EtcdContents;
 import io.quorlite.internal.storage.directory.PreparedDirectory;
 import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.internal.takeover.EtcdConversion;
+import io.quorlite.node.internal.cluster.pki.LeafIdentity;
 import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.Closeable;
 import java.io.IOException;
@@ -200,7 +201,7 @@ final class MemberTakeover {
         etcd.requireUnchanged(state.stamp());
         directory.commit(plan.identity(state.summary().id()));
         store(state.asStarted());
-        log.info("took over etcd's cluster {} at revision {}", Long.toHexString(plan.clusterId()), plan.revision());
+        log.info("took over etcd's cluster {} at revision {}", LeafIdentity.hex(plan.clusterId()), plan.revision());
     }
 
     private void store(TakeoverState next) throws IOException {

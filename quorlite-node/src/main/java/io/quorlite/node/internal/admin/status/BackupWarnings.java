@@ -94,6 +94,14 @@ final class BackupWarnings {
                     "W-CONTINUOUS-FAILED",
                     Advice.stored("the continuous backup failed on " + backup.node() + ": " + backup.failure() + "."));
         }
+        if (status.hasNoLeader()) {
+            return status.revision() <= backup.revision()
+                    ? null
+                    : new Warning(
+                            CONTINUOUS_BEHIND,
+                            "the continuous backup may lack the changes after revision " + backup.revision()
+                                    + ". It catches up when the cluster has a leader again");
+        }
         if (backup.pendingSeconds() >= PENDING_SECONDS_MAX) {
             return new Warning(
                     CONTINUOUS_BEHIND,

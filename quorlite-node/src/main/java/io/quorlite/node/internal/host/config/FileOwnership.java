@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  * otherwise.
  */
 public final class FileOwnership {
-    /** What no recovery writes. The backups may also be on a share that root cannot read. */
+    /** Recoveries do not write these files, and the backups may be on a share that root cannot read. */
     private static final Set<DataFile> UNCHANGED = Set.of(DataFile.BACKUPS, DataFile.OLD_DATA);
 
     private FileOwnership() {}

@@ -60,6 +60,22 @@ class BackupWarningsTest extends SummaryInputs {
     }
 
     @Test
+    void doesNotBlameTheTargetWhileTheClusterHasNoLeader() {
+        voters(3);
+        answers.put(1L, MemberResponse.of(status(1, 0, 1_000, ENDS)));
+        answers.put(2L, MemberResponse.failed("timeout"));
+        answers.put(3L, MemberResponse.failed("timeout"));
+        ClusterStatus cluster = ClusterSummary.of(status(1, 0, 1_000, ENDS), known, answers, NOW);
+
+        assertThat(continuousWarnings(cluster, "n3", cluster.revision(), 0, null))
+                .isEmpty();
+        assertThat(continuousWarnings(cluster, "n3", cluster.revision() - 1, 40, null))
+                .singleElement()
+                .asString()
+                .endsWith("when the cluster has a leader again");
+    }
+
+    @Test
     void warnsOfFailedOrOverdueRestoreDrill() {
         voters(1);
         NodeStatus local = status(1, 1, 1_000, ENDS);
