@@ -106,6 +106,14 @@ class ForceSingleCommandTest {
     }
 
     @Test
+    void addressChangeSaysThatAMissingDirectoryHasNoMemberData() {
+        folder = folder.resolve("missing");
+
+        assertThat(run("recover set-addresses n1=127.0.0.2:2380")).isEqualTo(1);
+        assertThat(output.toString()).contains("contains no member data");
+    }
+
+    @Test
     void saysThatTheOperatorMustStartTheNode() throws IOException {
         MemberStore.open(DatastoreConfig.builder(folder).name("n1").build()).close();
 

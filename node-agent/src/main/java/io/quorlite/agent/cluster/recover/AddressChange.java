@@ -65,10 +65,9 @@ public final class AddressChange {
                                         ? " (unchanged)"
                                         : " (was " + member.peerAddress() + ")"));
             }
-        } finally {
-            FileOwnership.returnToOwner(
-                    folder); // after the close, because opening the lock file would release its lock
         }
+        // This must follow the close, because opening the lock file would release its lock.
+        FileOwnership.returnToOwner(folder);
         return changed;
     }
 
