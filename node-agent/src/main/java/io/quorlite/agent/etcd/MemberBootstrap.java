@@ -215,27 +215,28 @@ record MemberBootstrap(
         if (old.members().size() == 1) {
             return;
         }
-        if (byFile || !DataFile.FORCE_FLAG_SEEN.existsIn(folder.root())) {
+        if (byFile || DataFile.FORCE_FLAG_ALLOWED.existsIn(folder.root())) {
             RecoverySequence.run(new SurvivorRecovery(folder, old), () -> true).log();
         } else {
             LOG.warn(
-                    "ignoring {}, because the previous start also had it, and a leftover flag would split the cluster;"
-                            + " to force a new cluster again, start once without the flag, and then with it",
+                    "ignoring {}, because the flag may be left over from an earlier start, and would then split the"
+                            + " cluster; to force a new cluster, start once without the flag, and then with it",
                     FORCE_NEW_CLUSTER);
         }
     }
 
     /**
      * Keeps this start's requests to force a new cluster from applying to a later start. That includes a request
-     * without effect, because a single or joining member may have peers by its next start.
+     * without effect, because a single or joining member may have peers by its next start. The marker records the
+     * flag's absence, so that a directory from etcd or from an earlier release counts as one whose flag is left over.
      */
     private static void consumeForceRequests(FlagValues flags, DataFolder folder) throws IOException {
         DurableFile.delete(DataFile.FORCE_NEW_CLUSTER.in(folder.root()));
-        Path seen = DataFile.FORCE_FLAG_SEEN.in(folder.root());
-        if (!flags.isOn(FORCE_NEW_CLUSTER)) {
-            DurableFile.delete(seen);
-        } else if (Files.notExists(seen)) {
-            DurableFile.replace(seen, "");
+        Path allowed = DataFile.FORCE_FLAG_ALLOWED.in(folder.root());
+        if (flags.isOn(FORCE_NEW_CLUSTER)) {
+            DurableFile.delete(allowed);
+        } else if (Files.notExists(allowed)) {
+            DurableFile.replace(allowed, "");
         }
     }
 

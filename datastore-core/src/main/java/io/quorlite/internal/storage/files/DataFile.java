@@ -37,7 +37,7 @@ public enum DataFile {
     RESTORING("restoring", Scope.HOST),
     EMBEDDED("embedded", Scope.HOST),
     FORCE_NEW_CLUSTER("force-new-cluster", Scope.HOST),
-    FORCE_FLAG_SEEN("force-flag-seen", Scope.HOST),
+    FORCE_FLAG_ALLOWED("force-flag-allowed", Scope.HOST),
     ETCD_FLAGS("etcd-flags", Scope.HOST),
     ETCD_MEMBER("member", Scope.HOST),
     SELF_SIGNED("fixtures", Scope.HOST),

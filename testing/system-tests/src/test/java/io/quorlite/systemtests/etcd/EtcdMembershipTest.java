@@ -124,6 +124,30 @@ class EtcdMembershipTest {
     }
 
     @Test
+    void forceFlagLeftOverFromEtcdDoesNotSplitTheClusterAtItsTakeover() throws Exception {
+        String force = "--force-new-cluster";
+        try (EtcdProcess first = new EtcdProcess(folder, "m1").asRealEtcd(true);
+                EtcdProcess second = new EtcdProcess(folder, "m2").asRealEtcd(true)) {
+            first.start(force, "--initial-cluster=m1=" + first.peerUrl).awaitReady();
+            first.etcdctl("member add m2 --peer-urls=" + second.peerUrl);
+            second.start(initialCluster(first, second), "--initial-cluster-state=existing")
+                    .awaitReady();
+            second.etcdctl("put key value");
+            second.stop();
+            first.stop();
+
+            first.asRealEtcd(false).start(force);
+            second.asRealEtcd(false).start();
+            first.awaitReady();
+
+            assertThat(first.etcdctl("member list").lines()).hasSize(2);
+            assertThat(first.output()).contains("ignoring " + force);
+            second.awaitReady();
+            assertThat(second.etcdctl("get key")).contains("value");
+        }
+    }
+
+    @Test
     void commandsForTokensAndCertificatesAdviseEtcdsProcedures() throws Exception {
         try (EtcdProcess member = new EtcdProcess(folder, "m1")) {
             member.start().awaitReady();
