@@ -94,7 +94,7 @@ class StartupConversionTest {
 
         String converted = "2020-02-01 04:30:15.500,2020-01-31 15:00:00";
         assertThat(startAndRun("SELECT 1", CLASS, ZONE, COLUMN)).isEqualTo(converted);
-        assertThat(folder).isDirectoryRecursivelyContaining("glob:**/undo-dates-*/before.db");
+        assertThat(folder).isDirectoryRecursivelyContaining("glob:**/undo-dates-*/shop.db");
         assertThat(startAndRun("SELECT 1", CLASS, ZONE, "convert-dates.columns[0]=dropped.since=date"))
                 .isEqualTo(converted);
     }

@@ -17,6 +17,7 @@ import io.quorlite.common.internal.Advice;
 import io.quorlite.common.internal.Step;
 import io.quorlite.jdbc.DateConversion;
 import io.quorlite.jdbc.DateReport;
+import io.quorlite.jdbc.internal.conversion.UndoCopy;
 import io.quorlite.jdbc.session.Condition;
 import io.quorlite.node.internal.admin.routes.DatabaseRoutes;
 import io.quorlite.node.internal.support.error.AgentException;
@@ -239,6 +240,15 @@ final class ConvertDatesCommand extends AgentCommand {
         if (spec.commandLine().getParseResult().hasMatchedOption("--column")) {
             throw new AgentException(
                     ErrorKind.USAGE, "--column cannot be used with --undo, which replaces the whole database");
+        }
+        String expected = UndoCopy.fileName(name);
+        if (!file.endsWith(expected)) {
+            throw new AgentException(
+                    ErrorKind.REFUSED_UNSAFE,
+                    "OTHER_DATABASE",
+                    "Refused: " + file + " is not named " + expected + ", so it may be the copy of another database.",
+                    "Pass the file that the conversion of " + name + " printed. If you have renamed that file, name it "
+                            + expected + " again.");
         }
         ScratchSpace scratch = ScratchSpace.ofSqlite(System.getenv());
         try (SqliteFile copy = SqliteFile.open(file, scratch.directory(), scratch::has);

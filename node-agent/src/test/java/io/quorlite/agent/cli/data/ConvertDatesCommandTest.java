@@ -76,6 +76,10 @@ class ConvertDatesCommandTest {
             assertThat(sql(0, stated)).contains("already has the form utc");
             assertThat(content()).isEqualTo("utc\n2020-02-01 04:30:15.500,2020-01-31\n");
 
+            sql(0, "other --create", "-c", "CREATE TABLE kept(n); INSERT INTO kept VALUES (7)");
+            assertThat(sql(5, "convert-dates other --yes --undo " + copy)).contains("shop.db", "other.db");
+            assertThat(sql(0, "other -o quiet", "-c", "SELECT n FROM kept")).isEqualTo("7\n");
+
             sql(0, "convert-dates shop --yes --undo " + copy);
             assertThat(content()).isEqualTo(before);
         }

@@ -129,9 +129,10 @@ public final class ConversionRun {
             sql.execute("COMMIT");
             return new Outcome(survey, true, null);
         }
+        String url = connection.getMetaData().getURL(); // ends with the database's name
         UndoCopy undo;
         try {
-            undo = UndoCopy.save(sql, undoDirectory, source);
+            undo = UndoCopy.save(sql, url.substring(url.lastIndexOf('/') + 1), undoDirectory, source);
         } catch (IOException e) {
             throw cannotSave(undoDirectory, e);
         }

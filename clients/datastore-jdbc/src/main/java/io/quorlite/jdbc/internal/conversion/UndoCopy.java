@@ -15,7 +15,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
-/** A copy of the database from before a conversion, in a new directory that only its owner can read. */
+/**
+ * A copy of the database from before a conversion, in a new directory that only its owner can read. The file is named
+ * after the database, so that an undo can reject the copy of another database.
+ */
 public final class UndoCopy {
     /** A writer of the database's committed content to a new SQLite file. */
     public interface Source {
@@ -23,9 +26,16 @@ public final class UndoCopy {
     }
 
     private final Path directory;
+    private final String database;
 
-    private UndoCopy(Path directory) {
+    private UndoCopy(Path directory, String database) {
         this.directory = directory;
+        this.database = database;
+    }
+
+    /** Returns the file name of a database's copy. */
+    public static String fileName(String database) {
+        return database + ".db";
     }
 
     /**
@@ -33,10 +43,10 @@ public final class UndoCopy {
      *
      * @param sql the caller's transaction, which is kept from reaching its idle limit meanwhile
      */
-    static UndoCopy save(Queries sql, Path parent, Source source) throws SQLException, IOException {
+    static UndoCopy save(Queries sql, String database, Path parent, Source source) throws SQLException, IOException {
         String time = Instant.now().toString().replaceAll("[-:]|\\.\\d+", "");
         UndoCopy copy = new UndoCopy(
-                Files.createTempDirectory(parent.toAbsolutePath().normalize(), "undo-dates-" + time + "-"));
+                Files.createTempDirectory(parent.toAbsolutePath().normalize(), "undo-dates-" + time + "-"), database);
         FutureTask<Void> export = new FutureTask<>(() -> {
             copy.write(source);
             return null;
@@ -77,7 +87,7 @@ public final class UndoCopy {
     }
 
     private void write(Source source) throws IOException {
-        Path partial = directory.resolve("partial.db");
+        Path partial = directory.resolve("partial");
         source.exportTo(partial);
         boolean posix = partial.getFileSystem().supportedFileAttributeViews().contains("posix");
         if (posix) {
@@ -98,7 +108,7 @@ public final class UndoCopy {
     }
 
     Path file() {
-        return directory.resolve("before.db");
+        return directory.resolve(fileName(database));
     }
 
     /** Deletes the copy of a conversion that was rolled back because of {@code failure}. */
