@@ -107,7 +107,8 @@ final class ClusterRestore {
                 + " of the running cluster, at revision "
                 + plan.currentRevision() + ", with " + (countable ? "the " + keys : "those") + " in the backup ("
                 + Sizes.format(backup.bytes())
-                + "), on all nodes. All writes that the backup lacks would be lost. Revisions would continue at about "
+                + "), on all nodes. All writes that the backup lacks would be lost. The cluster would keep its own"
+                + " members. Revisions would continue at about "
                 + plan.revision()
                 + ", and older revisions would count as compacted.");
         preview.print(progress);

@@ -120,7 +120,7 @@ public final class StatusCommand extends AgentCommand {
                 "TIMEOUT",
                 "Timed out waiting for '" + level.name().toLowerCase(java.util.Locale.ROOT) + "' after "
                         + limit.toSeconds() + " s: " + last,
-                "");
+                "To wait longer, add an option such as --timeout 5m.");
     }
 
     private static boolean isHighlyAvailable(ClusterStatus status) {

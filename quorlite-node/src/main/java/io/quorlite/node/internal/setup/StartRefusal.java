@@ -11,7 +11,7 @@ public enum StartRefusal implements StartPlan {
     OTHER_DATA("The data in DIR belongs to another cluster than the join token."),
     NO_CLUSTER_CA("The data in DIR has no cluster CA."),
     UNFINISHED_JOIN("The node in DIR has not finished joining its cluster."),
-    DATA_LOST("The node in DIR has lost its data (db and raft), and does not found an empty cluster."),
+    DATA_LOST("The node in DIR has lost its data (db and raft), and refuses to create an empty cluster."),
     IDENTITY_LOST("The node in DIR has data but no identity file."),
     ETCD_DATA("DIR is an etcd data directory, which Quorlite cannot open: the node would start empty."),
     OF_ETCD_COMMAND("The node in DIR runs as the etcd command, so no other program can start or replace it."),
@@ -19,7 +19,7 @@ public enum StartRefusal implements StartPlan {
     BACKUP_EXISTS("Refused: this node would found an empty cluster, but its target holds a continuous backup:"),
     BACKUP_UNREADABLE("Cannot found a cluster, because the backup target may hold its data:"),
     PEERS_RUN(
-            "The node in DIR has no data, but does not found a second cluster while a member dials its peer port from"),
+            "The node in DIR has no data, and refuses to create a second cluster. A member of a running cluster connects to its peer port from"),
     NO_QUORUM("The member in DIR must be replaced, but no quorum of the other members could do so:"),
     REJOIN_FAILED("This node cannot join its cluster again:");
 
