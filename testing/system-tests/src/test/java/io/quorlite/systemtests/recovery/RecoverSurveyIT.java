@@ -75,7 +75,7 @@ class RecoverSurveyIT {
         Map<Path, Integer> before = contents(n1);
         JsonObject stopped = survey(n1, "");
         assertThat(contents(n1)).isEqualTo(before);
-        assertThat(stopped.get("finding").getAsString()).contains("n2, n3 is unknown");
+        assertThat(stopped.get("finding").getAsString()).contains("may lack writes that n2 or n3 received");
         follow(n1, stopped, 0, "start --wait none");
         agent(n1, "status --wait ha --timeout 120s");
 
