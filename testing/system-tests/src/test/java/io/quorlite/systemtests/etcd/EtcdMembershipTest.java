@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorlite.etcd.reference.RealEtcd;
 import io.quorlite.faults.Waiting;
+import io.quorlite.internal.storage.files.DataFile;
 import io.quorlite.internal.support.FileTrees;
 import io.quorlite.testing.FreePorts;
 import io.quorlite.testing.Full;
@@ -135,6 +136,8 @@ class EtcdMembershipTest {
             second.etcdctl("put key value");
             second.stop();
             first.stop();
+            // The marker remains if this directory has returned from Quorlite to etcd before.
+            Files.createFile(DataFile.FORCE_FLAG_ALLOWED.in(first.directory));
 
             first.asRealEtcd(false).start(force);
             second.asRealEtcd(false).start();
