@@ -24,6 +24,7 @@
 
   <dependencies>
     <dependency><groupId>io.quorlite</groupId><artifactId>quorlite-spring-boot-starter</artifactId><version>${quorlite.version}</version></dependency>
+    <dependency><groupId>io.quorlite</groupId><artifactId>datastore-client</artifactId><version>${quorlite.version}</version></dependency>
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-data-jpa</artifactId></dependency>
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-data-jdbc</artifactId></dependency>
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-data-jpa-test</artifactId></dependency>
