@@ -107,8 +107,8 @@ public final class RaftReplication implements Replication {
     }
 
     /**
-     * Returns the data that a member announces about itself. If the node agent supplies the peer port, the member omits
-     * its peer address, because only the membership API may then change that address.
+     * Returns what a member's settings say about itself. If the node agent supplies the peer port, the member omits its
+     * peer address, because only the membership API may then change that address.
      */
     static Member announced(RaftConfig config) {
         return config.port() == null ? config.self() : MemberRegistry.withoutAddress(config.self());
@@ -432,9 +432,10 @@ public final class RaftReplication implements Replication {
         if (!config.networked() || running == null || running.failed()) {
             return !config.networked();
         }
-        boolean replicated = running.membership().registry().isReplicated(announced(config));
+        boolean replicated = running.membership().registry().isAnnounced(config.self());
         if (!replicated) {
-            running.proposals().propose(MemberRegistry.entryOf(announced(config)), IGNORE_OUTCOME);
+            running.proposals()
+                    .propose(MemberRegistry.entryOf(MemberRegistry.withoutAddress(config.self())), IGNORE_OUTCOME);
         } else if (config.port() != null) {
             config.port().announced();
         }

@@ -2,6 +2,7 @@ package io.quorlite.internal.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorlite.datastore.internal.replication.MemberChange;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.PeerAddress;
 import io.quorlite.testing.Full;
@@ -11,12 +12,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests a cluster whose addresses are all changed while it is stopped. */
+/** Tests changes of the members' peer addresses. */
 @Full
 @RealTime
 @Timeout(180)
@@ -53,6 +55,27 @@ class MovedMembersTest {
                 }
             }
             assertThat(trio.replica(3).applied()).anyMatch(text -> text.startsWith("kept"));
+        }
+    }
+
+    @Test
+    void lateAnnouncementDoesNotUndoAMove() throws Exception {
+        try (Trio trio = new Trio(directory, settings -> settings).startAll()) {
+            trio.write(1, "before");
+            int follower = trio.follower();
+            PeerAddress moved = Trio.newMember(follower).peerAddress();
+            trio.raft(trio.leader(1, 2, 3))
+                    .changeMember(new MemberChange.Move(follower, moved))
+                    .get(30, TimeUnit.SECONDS);
+
+            Polling.await("announced", trio.raft(follower)::announce);
+
+            trio.write(follower, "after");
+            Polling.await(
+                    "applied", () -> trio.replica(follower).applied().toString().contains("after"));
+            assertThat(trio.raft(follower).members())
+                    .extracting(Member::peerAddress)
+                    .contains(moved);
         }
     }
 

@@ -142,10 +142,11 @@ public interface Replication extends AutoCloseable {
     List<MemberProgress> progress();
 
     /**
-     * Publishes this member's configured name and addresses to the cluster, unless they are already known. Does not
-     * retry, so call it until it returns true.
+     * Publishes this member's configured name and client URLs to the cluster, unless they are already known. Never
+     * publishes the peer address, because that could undo a {@link MemberChange.Move}. Does not retry, so call it until
+     * it returns true.
      *
-     * @return whether the cluster has this member's current name and addresses
+     * @return whether the cluster has this member's current name and client URLs
      */
     boolean announce();
 

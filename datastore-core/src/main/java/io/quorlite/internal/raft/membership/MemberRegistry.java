@@ -47,17 +47,23 @@ public final class MemberRegistry {
     private static final PeerAddress UNKNOWN_ADDRESS = new PeerAddress("unknown", 0);
 
     /** One member's name, addresses and lifecycle state in the registry. */
-    private record Known(Member member, MembershipState state) {}
+    private record Known(Member member, MembershipState state) {
+        boolean changesOnlyState() {
+            return state != MembershipState.KNOWN
+                    && !hasAddress(member)
+                    && member.clientUrls().isEmpty();
+        }
+    }
 
     private final Path file;
     private final AddressBook book;
     private final AddressMoves moves;
     private final TreeMap<Long, Known> known = new TreeMap<>();
     /**
-     * The members' names and addresses as received through the Raft log or a snapshot, by ID. Excludes data that comes
-     * only from the local configuration.
+     * The members' names and client URLs as received through the Raft log or a snapshot, by ID. Excludes data that
+     * comes only from the local configuration.
      */
-    private final TreeMap<Long, Member> replicated = new TreeMap<>();
+    private final TreeMap<Long, Member> announced = new TreeMap<>();
     /**
      * The IDs of members that a peer reported as removed when it connected. The log entry of the removal may arrive
      * much later.
@@ -163,14 +169,14 @@ public final class MemberRegistry {
      * members. The list keeps a peer that is replaying old configurations from connecting to removed members.
      */
     public synchronized byte[] announcement(Member member) {
-        List<Known> announced = new ArrayList<>();
-        announced.add(new Known(withoutRole(member), MembershipState.KNOWN));
+        List<Known> list = new ArrayList<>();
+        list.add(new Known(withoutRole(member), MembershipState.KNOWN));
         former().stream()
                 .limit(REMOVED_ANNOUNCED_MAX)
                 .map(each ->
                         new Known(new Member(each.id(), each.name(), UNKNOWN_ADDRESS, false), MembershipState.REMOVED))
-                .forEach(announced::add);
-        return encode(announced);
+                .forEach(list::add);
+        return encode(list);
     }
 
     /**
@@ -203,9 +209,9 @@ public final class MemberRegistry {
         book.put(joiningMember.id(), joiningMember.peerAddress());
     }
 
-    /** Returns whether {@code member}'s current name and addresses have been replicated to all members. */
-    public synchronized boolean isReplicated(Member member) {
-        return withoutRole(member).equals(replicated.get(member.id()));
+    /** Returns whether the Raft log has {@code member}'s name and client URLs. */
+    public synchronized boolean isAnnounced(Member member) {
+        return withoutAddress(member).equals(announced.get(member.id()));
     }
 
     private static byte[] entry(Collection<Known> members) {
@@ -223,8 +229,8 @@ public final class MemberRegistry {
     public synchronized void merge(byte[] list) throws IOException {
         List<Known> received = decode(list);
         for (Known each : received) {
-            if (hasAddress(each.member()) || !each.member().clientUrls().isEmpty()) {
-                replicated.put(each.member().id(), each.member());
+            if (!each.changesOnlyState()) {
+                announced.put(each.member().id(), withoutAddress(each.member()));
             }
         }
         // Even an unchanged registry is stored once, as evidence that a single node has no other members.
@@ -378,11 +384,10 @@ public final class MemberRegistry {
         Member known = before.member();
         Member update = received.member();
         boolean hasUrls = !update.clientUrls().isEmpty();
-        // If the update omits the peer address or the client URLs, keep the known value. An update that omits both
-        // changes only the member's lifecycle state.
+        // If the update omits the peer address or the client URLs, keep the known value.
         Member now = new Member(
                 known.id(),
-                hasAddress(update) || hasUrls ? update.name() : known.name(),
+                received.changesOnlyState() ? known.name() : update.name(),
                 hasAddress(update) ? update.peerAddress() : known.peerAddress(),
                 false,
                 hasUrls ? update.clientUrls() : known.clientUrls());

@@ -82,13 +82,13 @@ class RaftFilesTest {
                 new Member(1, "renamed", new PeerAddress("stale", 1), false, List.of("http://host-1:2379")));
         AddressBook book = new AddressBook();
         MemberRegistry registry = MemberRegistry.open(directory.resolve("members"), book, one, List.of());
-        assertThat(registry.isReplicated(update)).isFalse();
+        assertThat(registry.isAnnounced(update)).isFalse();
 
         registry.announced(1, registry.announcement(update));
         assertThat(book.get(1)).isEqualTo(one.peerAddress());
         registry.applyEntry(MemberRegistry.entryOf(update));
 
-        assertThat(registry.isReplicated(update)).isTrue();
+        assertThat(registry.isAnnounced(update)).isTrue();
         assertThat(registry.find(1)).isEqualTo(new Member(1, "renamed", one.peerAddress(), false, update.clientUrls()));
     }
 
