@@ -38,8 +38,6 @@ import io.quorlite.internal.node.HostSettings;
 import io.quorlite.internal.storage.directory.DirectoryLock;
 import io.quorlite.internal.storage.directory.IdentityFile;
 import io.quorlite.internal.storage.directory.MemberIdentity;
-import io.quorlite.internal.storage.files.DataFile;
-import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.node.internal.admin.api.ClusterStatus;
 import io.quorlite.node.internal.admin.api.NodeStatus;
 import io.quorlite.node.internal.admin.routes.DefragRoute;
@@ -201,9 +199,6 @@ final class EtcdFrontEnd implements FrontEnd {
             probes = new StartingProbes(listeners.probes(), hasEtcdData);
         }
         StartupSalvage.runIfRequested(folder, this::withData);
-        if (hasEtcdData) { // etcd ran last, so nothing shows that a --force-new-cluster is new
-            DurableFile.delete(DataFile.FORCE_FLAG_ALLOWED.in(folder.root()));
-        }
         boolean wiped = Placeholder.isMissing(folder.root()) && !isFirstStart();
         Takeover.run(folder.root(), setup(flags), peers.client(), peers.routes(), () -> PeerServer.start(peers));
         moveAsideIfReplaced(wiped);
@@ -244,6 +239,7 @@ final class EtcdFrontEnd implements FrontEnd {
                     .map(Member::name)
                     .toList();
         }
+        new ForceRequest(flags, folder).recordRun(store.status().clusterId());
         placeholder = Placeholder.keep(folder.root());
         peers.routes()
                 .put(

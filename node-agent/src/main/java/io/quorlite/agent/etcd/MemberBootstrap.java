@@ -1,6 +1,5 @@
 package io.quorlite.agent.etcd;
 
-import static io.quorlite.agent.etcd.flags.EtcdFlag.FORCE_NEW_CLUSTER;
 import static io.quorlite.agent.etcd.flags.EtcdFlag.INITIAL_ADVERTISE_PEER_URLS;
 import static io.quorlite.agent.etcd.flags.EtcdFlag.INITIAL_CLUSTER;
 import static io.quorlite.agent.etcd.flags.EtcdFlag.INITIAL_CLUSTER_STATE;
@@ -12,18 +11,12 @@ import io.quorlite.agent.etcd.flags.FlagValues;
 import io.quorlite.agent.etcd.flags.UnsupportedFlag;
 import io.quorlite.agent.etcd.peer.EtcdPeerPort;
 import io.quorlite.datastore.DatastoreConfig;
-import io.quorlite.datastore.internal.LogPosition;
-import io.quorlite.datastore.internal.QuorumLoss;
 import io.quorlite.internal.storage.directory.MemberIdentity;
 import io.quorlite.internal.storage.directory.StoppedDirectory;
-import io.quorlite.internal.storage.files.DataFile;
-import io.quorlite.internal.storage.files.DurableFile;
 import io.quorlite.node.internal.cluster.replicas.ClusterListing;
 import io.quorlite.node.internal.cluster.replicas.ClusterListing.Listed;
 import io.quorlite.node.internal.cluster.replicas.Replicas;
 import io.quorlite.node.internal.data.restore.FounderRestore;
-import io.quorlite.node.internal.data.restore.RecoverySequence;
-import io.quorlite.node.internal.data.restore.SurvivorRecovery;
 import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.host.config.StartNotice;
 import io.quorlite.node.internal.setup.StartAction;
@@ -34,8 +27,6 @@ import io.quorlite.node.internal.support.error.ErrorTranslator;
 import io.quorlite.replication.Member;
 import io.quorlite.replication.PeerAddress;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -75,7 +66,7 @@ record MemberBootstrap(
         if (action == StartAction.OPEN) {
             return resume(flags, folder);
         }
-        consumeForceRequests(flags, folder);
+        new ForceRequest(flags, folder).consumeFile();
         Optional<Replicas> replicas = EtcdReplicas.of(flags);
         if (replicas.isPresent()) {
             MemberBootstrap bootstrap = new EtcdReplicas(port).bootstrap(replicas.get(), folder, founder);
@@ -192,51 +183,18 @@ record MemberBootstrap(
 
     private static MemberBootstrap resume(FlagValues flags, DataFolder folder)
             throws IOException, InterruptedException {
-        forceIfRequested(flags, folder);
+        ForceRequest force = new ForceRequest(flags, folder);
+        force.obey();
         try (StoppedDirectory directory = StoppedDirectory.open(folder.root())) {
             if (!directory.identity().name().equals(flags.text(NAME))) {
                 directory.rename(flags.text(NAME));
             }
-            consumeForceRequests(flags, folder);
+            force.consumeFile();
             MemberIdentity identity = directory.identity();
             PeerAddress address = identity.networked()
                     ? identity.self().peerAddress()
                     : flags.urls(INITIAL_ADVERTISE_PEER_URLS).get(0).address();
             return new MemberBootstrap(identity.clusterToken(), address, List.of(), null, false);
-        }
-    }
-
-    private static void forceIfRequested(FlagValues flags, DataFolder folder) throws IOException, InterruptedException {
-        boolean byFile = DataFile.FORCE_NEW_CLUSTER.existsIn(folder.root());
-        if (!byFile && !flags.isOn(FORCE_NEW_CLUSTER)) {
-            return;
-        }
-        LogPosition old = QuorumLoss.inspect(folder.root());
-        if (old.members().size() == 1) {
-            return;
-        }
-        if (byFile || DataFile.FORCE_FLAG_ALLOWED.existsIn(folder.root())) {
-            RecoverySequence.run(new SurvivorRecovery(folder, old), () -> true).log();
-        } else {
-            LOG.warn(
-                    "ignoring {}, because the flag may be left over from an earlier start, and would then split the"
-                            + " cluster; to force a new cluster, start once without the flag, and then with it",
-                    FORCE_NEW_CLUSTER);
-        }
-    }
-
-    /**
-     * Keeps this start's requests to force a new cluster from applying to a later start. That includes a request
-     * without effect, because a single or joining member may have peers by its next start. The marker records the
-     * flag's absence, so that a directory from etcd or from an earlier release counts as one whose flag is left over.
-     */
-    private static void consumeForceRequests(FlagValues flags, DataFolder folder) throws IOException {
-        DurableFile.delete(DataFile.FORCE_NEW_CLUSTER.in(folder.root()));
-        Path allowed = DataFile.FORCE_FLAG_ALLOWED.in(folder.root());
-        if (flags.isOn(FORCE_NEW_CLUSTER)) {
-            DurableFile.delete(allowed);
-        } else if (Files.notExists(allowed)) {
-            DurableFile.replace(allowed, "");
         }
     }
 

@@ -116,6 +116,12 @@ class EtcdMembershipTest {
             assertThat(first.output()).contains("ignoring " + force);
 
             first.stop();
+            // A release that does not know the marker leaves it behind when it forces a cluster.
+            Files.writeString(DataFile.FORCE_FLAG_ALLOWED.in(first.directory), "cdf818194e3a8c32");
+            first.start(force).awaitReady();
+            assertThat(first.etcdctl("member list").lines()).hasSize(2);
+
+            first.stop();
             first.start().awaitReady();
             second.kill();
             first.kill();
@@ -136,8 +142,6 @@ class EtcdMembershipTest {
             second.etcdctl("put key value");
             second.stop();
             first.stop();
-            // The marker remains if this directory has returned from Quorlite to etcd before.
-            Files.createFile(DataFile.FORCE_FLAG_ALLOWED.in(first.directory));
 
             first.asRealEtcd(false).start(force);
             second.asRealEtcd(false).start();
