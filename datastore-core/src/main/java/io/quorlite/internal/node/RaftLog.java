@@ -16,6 +16,7 @@ import io.quorlite.replication.PeerAddress;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -77,9 +78,7 @@ public final class RaftLog {
         DatastoreConfig.PeerSecurity security = config.peerSecurity();
         return RaftConfig.builder(directory.raft(), identity.clusterId(), self)
                 .staging(directory.staging())
-                .initialMembers(identity.initialMembers().stream()
-                        .map(member -> member.id() == self.id() ? as(member.learner(), self) : member)
-                        .toList())
+                .initialMembers(initialMembers(identity.initialMembers(), self))
                 .networked(identity.networked())
                 .listen(listen(config.peerListen(), self))
                 .security(security == null ? null : new RaftConfig.Security(security.identity(), security.check()))
@@ -108,8 +107,16 @@ public final class RaftLog {
         return Math.min(config.logSegmentBytes(), Math.max(SEGMENT_BYTES_MIN, diskBytes / SEGMENTS_ON_DISK));
     }
 
-    private static Member as(boolean learner, Member self) {
-        return new Member(self.id(), self.name(), self.peerAddress(), learner, self.clientUrls());
+    /** Keeps the address that the other founders know, so that another advertised address is published as a move. */
+    private static List<Member> initialMembers(List<Member> founders, Member self) {
+        return founders.size() == 1
+                ? List.of(self)
+                : founders.stream()
+                        .map(each -> each.id() == self.id()
+                                ? new Member(
+                                        self.id(), self.name(), each.peerAddress(), each.learner(), self.clientUrls())
+                                : each)
+                        .toList();
     }
 
     private static PeerAddress listen(PeerAddress configured, Member self) {

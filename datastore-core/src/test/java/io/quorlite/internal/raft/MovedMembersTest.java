@@ -31,8 +31,8 @@ class MovedMembersTest {
     void newAddressesSurviveReplayAndReachTheLog() throws Exception {
         try (Trio trio = new Trio(directory, settings -> settings).startAll()) {
             List<Member> first = trio.members();
-            for (int id = 1; id <= 3; id++) {
-                Polling.await("announced", trio.raft(id)::announce);
+            for (Member member : first) {
+                move(trio, member.id(), member.peerAddress());
             }
             trio.write(1, "kept");
 
@@ -64,9 +64,13 @@ class MovedMembersTest {
             trio.write(1, "before");
             int follower = trio.follower();
             PeerAddress moved = Trio.newMember(follower).peerAddress();
-            trio.raft(trio.leader(1, 2, 3))
-                    .changeMember(new MemberChange.Move(follower, moved))
-                    .get(30, TimeUnit.SECONDS);
+            Member old = trio.members().get(follower - 1);
+            trio.stop(follower);
+            trio.start(
+                    new Member(old.id(), old.name(), old.peerAddress(), false, List.of("http://127.0.0.1:1")),
+                    trio.members());
+            trio.write(follower, "restarted");
+            move(trio, follower, moved);
 
             Polling.await("announced", trio.raft(follower)::announce);
 
@@ -77,6 +81,12 @@ class MovedMembersTest {
                     .extracting(Member::peerAddress)
                     .contains(moved);
         }
+    }
+
+    private static void move(Trio trio, long memberId, PeerAddress address) throws Exception {
+        trio.raft(trio.leader(1, 2, 3))
+                .changeMember(new MemberChange.Move(memberId, address))
+                .get(30, TimeUnit.SECONDS);
     }
 
     private Path raft(Member member) {

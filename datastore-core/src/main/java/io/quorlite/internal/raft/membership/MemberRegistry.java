@@ -80,8 +80,8 @@ public final class MemberRegistry {
     }
 
     /**
-     * Reads the registry file. Its entries override the {@code configured} initial members, and {@code self} overrides
-     * both, because a member knows its own address best.
+     * Reads the registry file. Its entries override the {@code configured} initial members. {@code self} overrides
+     * both, but a changed peer address counts as a move until the Raft log has it.
      */
     public static MemberRegistry open(Path file, AddressBook book, Member self, Collection<Member> configured)
             throws IOException {
@@ -97,22 +97,23 @@ public final class MemberRegistry {
                         "the member list in " + file + " is corrupt: its checksum does not match");
             }
             registry.put(decode(Arrays.copyOf(bytes, length)));
-            registry.noteMove(self);
         }
-        registry.put(List.of(new Known(withoutRole(self), MembershipState.KNOWN)));
+        registry.putSelf(self);
         return registry;
     }
 
     /** Treats a changed advertised address like one from {@link #move}, so that the peers have to confirm it. */
-    private synchronized void noteMove(Member self) {
+    private synchronized void putSelf(Member self) {
         Known stored = known.get(self.id());
-        if (stored != null
-                && hasAddress(stored.member())
-                && hasAddress(self)
-                && !moves.applied(stored.member()).peerAddress().equals(self.peerAddress())) {
+        if (stored == null || !hasAddress(stored.member())) {
+            put(List.of(new Known(withoutRole(self), MembershipState.KNOWN)));
+            return;
+        }
+        if (hasAddress(self) && !moves.applied(stored.member()).peerAddress().equals(self.peerAddress())) {
             moves.put(stored.member(), self.peerAddress());
             hasUnsavedMove = true;
         }
+        put(List.of(new Known(withoutAddress(self), MembershipState.KNOWN)));
     }
 
     /** Returns {@code member} as an update of its name and client URLs that leaves its peer address unchanged. */
@@ -131,6 +132,7 @@ public final class MemberRegistry {
      */
     public synchronized byte[] entryWith(Member joiningMember) {
         TreeMap<Long, Known> all = new TreeMap<>(known);
+        all.replaceAll((id, each) -> new Known(moves.applied(each.member()), each.state()));
         all.put(joiningMember.id(), new Known(withoutRole(joiningMember), state(joiningMember.id())));
         return entry(all.values());
     }
@@ -145,7 +147,7 @@ public final class MemberRegistry {
 
     /**
      * Creates a log entry that changes a member's lifecycle state. The entry omits the member's address, so that it
-     * cannot overwrite a newer address that the member has announced.
+     * cannot undo a move.
      */
     public synchronized byte[] entryOf(long id, MembershipState state) {
         Member found = member(id, false);
@@ -250,7 +252,7 @@ public final class MemberRegistry {
         if (closed) {
             return;
         }
-        if (hasUnsavedMove) { // the registry file is about to lose the old address
+        if (hasUnsavedMove) { // replay may put an older address into the registry file
             moves.save();
             hasUnsavedMove = false;
         }
@@ -327,7 +329,7 @@ public final class MemberRegistry {
                 .map(member -> new Known(moves.applied(member), MembershipState.KNOWN))
                 .toList();
         if (moved.isEmpty() && !closed) {
-            save(); // the file may still have this member's old address
+            hasUnsavedMove = false;
             moves.clear();
             moves.save();
         }

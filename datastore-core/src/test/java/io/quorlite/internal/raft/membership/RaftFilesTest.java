@@ -93,6 +93,22 @@ class RaftFilesTest {
     }
 
     @Test
+    void changedOwnAddressStaysAMoveUntilTheLogHasIt() throws Exception {
+        Path file = directory.resolve("members");
+        Member one = new Member(1, "one", new PeerAddress("10.0.0.1", 2380), false);
+        Member moved = new Member(1, "one", new PeerAddress("host-1", 2380), false);
+        MemberRegistry.open(file, new AddressBook(), one, List.of(one)).applyEntry(MemberRegistry.entryOf(one));
+
+        MemberRegistry registry = MemberRegistry.open(file, new AddressBook(), moved, List.of(one));
+
+        assertThat(registry.find(1)).isEqualTo(moved);
+        assertThat(registry.entryOfMoves()).isEqualTo(MemberRegistry.entryOf(moved));
+        registry.applyEntry(MemberRegistry.entryOf(moved));
+        assertThat(registry.entryOfMoves()).isNull();
+        assertThat(registry.isLogged(1, moved.peerAddress())).isTrue();
+    }
+
+    @Test
     void rejectsCorruptRegistry() throws Exception {
         Path file = directory.resolve("members");
         Member one = new Member(1, "one", new PeerAddress("host-1", 2380), false);
