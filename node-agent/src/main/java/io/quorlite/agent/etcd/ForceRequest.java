@@ -20,7 +20,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Decides whether a start forces a new cluster. The file {@code force-new-cluster} is a request for one start. The flag
  * {@code --force-new-cluster} stays in a unit file, so it counts only if the member has last run in its present cluster
- * without the flag. Forcing changes the cluster ID, so the record of that run cannot apply twice.
+ * without the flag. The record of that run names the cluster ID, which forcing changes. It lies beside the Raft log,
+ * which a takeover from etcd creates anew.
  */
 record ForceRequest(FlagValues flags, DataFolder folder) {
     private static final Logger LOG = LoggerFactory.getLogger(ForceRequest.class);
@@ -40,7 +41,8 @@ record ForceRequest(FlagValues flags, DataFolder folder) {
         } else {
             LOG.warn(
                     "ignoring {}, because the flag may be left over from an earlier start, and would then split the"
-                            + " cluster; to force a new cluster, start once without the flag, and then with it",
+                            + " cluster; to force a new cluster, start once without the flag, and then with it,"
+                            + " or use 'recover force-single'",
                     FORCE_NEW_CLUSTER);
         }
     }
@@ -64,6 +66,6 @@ record ForceRequest(FlagValues flags, DataFolder folder) {
     }
 
     private Path marker() {
-        return DataFile.FORCE_FLAG_ALLOWED.in(folder.root());
+        return DataFile.RAFT.in(folder.root()).resolve("force-flag-allowed");
     }
 }

@@ -29,7 +29,6 @@ public enum DataFile {
     COPY_RECEIPT("copy-*", Scope.MEMBER),
     ETCD_TAKEOVER("etcd-takeover", Scope.MEMBER),
     RETIRED_ETCD("etcd-before-takeover", Scope.MEMBER),
-    FORCE_FLAG_ALLOWED("force-flag-allowed", Scope.MEMBER),
     CONFIG("config.yaml", Scope.HOST),
     CONFIG_DROP_INS("config.d", Scope.HOST),
     PKI("pki", Scope.HOST),

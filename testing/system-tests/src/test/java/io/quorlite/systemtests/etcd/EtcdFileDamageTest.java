@@ -23,13 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
 @RealTime
 @SafetyVerdict
 class EtcdFileDamageTest {
-    private static final List<String> OWN = List.of(
-            "etcd-command",
-            "etcd-flags",
-            "force-flag-allowed",
-            "member/snap/db",
-            "fixtures/peer/cert.pem",
-            "fixtures/peer/key.pem");
+    private static final List<String> OWN =
+            List.of("etcd-command", "etcd-flags", "member/snap/db", "fixtures/peer/cert.pem", "fixtures/peer/key.pem");
 
     @Test
     void memberServesAgain(@TempDir Path folder) throws Exception {

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorlite.etcd.reference.RealEtcd;
 import io.quorlite.faults.Waiting;
-import io.quorlite.internal.storage.files.DataFile;
 import io.quorlite.internal.support.FileTrees;
 import io.quorlite.testing.FreePorts;
 import io.quorlite.testing.Full;
@@ -117,7 +116,7 @@ class EtcdMembershipTest {
 
             first.stop();
             // A release that does not know the marker leaves it behind when it forces a cluster.
-            Files.writeString(DataFile.FORCE_FLAG_ALLOWED.in(first.directory), "cdf818194e3a8c32");
+            Files.writeString(first.directory.resolve("raft/force-flag-allowed"), "cdf818194e3a8c32");
             first.start(force).awaitReady();
             assertThat(first.etcdctl("member list").lines()).hasSize(2);
 
