@@ -20,8 +20,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Decides whether a start forces a new cluster. The file {@code force-new-cluster} is a request for one start. The flag
  * {@code --force-new-cluster} stays in a unit file, so it counts only if the member has last run in its present cluster
- * without the flag. The record of that run names the cluster ID, which forcing changes. It lies beside the Raft log,
- * which a takeover from etcd creates anew.
+ * without the flag. The record of that run names the cluster ID, which forcing changes. It is stored in the Raft
+ * directory, which a takeover from etcd clears.
  */
 record ForceRequest(FlagValues flags, DataFolder folder) {
     private static final Logger LOG = LoggerFactory.getLogger(ForceRequest.class);

@@ -39,7 +39,8 @@ class EtcdFileDamageTest {
             SplittableRandom random = new SplittableRandom(Seeds.first());
             for (FileDamage damage : FileDamage.values()) {
                 member.kill();
-                for (String file : Stream.concat(OWN.stream(), Stream.of("identity", "raft/vote/vote"))
+                for (String file : Stream.concat(
+                                OWN.stream(), Stream.of("identity", "raft/vote/vote", "raft/force-flag-allowed"))
                         .toList()) {
                     System.out.println(damage.applyTo(member.directory.resolve(file), random));
                 }
