@@ -239,6 +239,14 @@ class HostedControlPlanesIT {
         client.patch(PODS + "/p", "merge-patch+json", json("{'metadata': {'labels': {'a': 'b'}}}"))
                 .expect(500);
         client.delete(PODS + "/p").expect(200);
+        // The API server first tries a patch on its cached object, and the quota judges that attempt.
+        Waiting.until(
+                "the deletion to reach the watch cache",
+                TIMEOUT,
+                () -> client.get(PODS + "/p?resourceVersion=0")
+                        .expect(200)
+                        .getAsJsonObject("metadata")
+                        .has("deletionTimestamp"));
         for (String rest : List.of("['example.com/b']", "[]")) {
             client.patch(PODS + "/p", "merge-patch+json", json("{'metadata': {'finalizers': " + rest + "}}"))
                     .expect(200);
