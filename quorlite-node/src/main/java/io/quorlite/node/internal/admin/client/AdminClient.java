@@ -241,7 +241,8 @@ public final class AdminClient {
                 ErrorKind.TIMEOUT,
                 "TIMEOUT",
                 "No response from " + endpoint + " within " + timeout.toMillis() / 1000.0
-                        + " s. The outcome is unknown: the request may have taken effect, or may still do so.",
+                        + " s. The node may be overloaded. If the request was a change, its outcome is unknown:"
+                        + " it may have taken effect, or may still do so.",
                 Advice.of("Check the current state: ", Step.of("status")));
     }
 

@@ -181,7 +181,7 @@ public final class RestoreDrill {
                     ErrorKind.CONFLICT,
                     "DRILL_IN_PROGRESS",
                     "A drill is already running on " + context.node() + ".",
-                    "");
+                    "Wait until that drill has ended, and run the command again.");
         }
         try {
             return runAndRecord(state(store.system().get(DrillState.RECORD))
