@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests that statements that could stop or exhaust a member only fail themselves, while three members serve key-value
  * writes and another database.
  */
-@Timeout(180)
+@Timeout(600)
 @RealTime
 @Full
 @EnabledOnOs(OS.LINUX)

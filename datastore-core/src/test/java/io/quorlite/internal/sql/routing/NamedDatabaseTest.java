@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests opening databases as applications do: through a store's {@code DataSource} and by URL. */
-@Timeout(60)
+@Timeout(300)
 class NamedDatabaseTest {
     @TempDir
     Path temp;

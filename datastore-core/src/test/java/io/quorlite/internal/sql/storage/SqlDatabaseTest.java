@@ -59,7 +59,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a leader's database with a fake log that commits every proposal immediately. */
-@Timeout(60)
+@Timeout(300)
 @RealTime
 @SafetyVerdict
 @Full

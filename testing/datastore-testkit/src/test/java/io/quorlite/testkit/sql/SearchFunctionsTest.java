@@ -81,7 +81,9 @@ class SearchFunctionsTest {
         assertThat(rows(connection, "PRAGMA integrity_check")).containsExactly("ok");
     }
 
+    /** The call makes all 2<sup>28</sup> comparisons of its limit, which is slow in a test JVM without C2. */
     @Test
+    @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void longSetOfCharactersIsRejected() {
         assertThat(failure(connection, "SELECT ltrim(a, replace(b, 'a', 'c') || 'a') FROM t")
                         .getMessage())
