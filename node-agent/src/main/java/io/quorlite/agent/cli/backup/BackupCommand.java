@@ -81,7 +81,9 @@ public final class BackupCommand extends GroupCommand {
         if (BackupTargets.isS3(location)) {
             return BackupCatalog.open(resolved, s3);
         }
-        if (!Files.isDirectory(Path.of(location))) {
+        Path directory = Path.of(location);
+        // If this user may not look at the directory, the catalog reports the missing permission.
+        if (Files.notExists(directory) || Files.isRegularFile(directory)) {
             throw new AgentException(ErrorKind.USAGE, "NO_DIRECTORY", "Directory " + location + " does not exist.", "");
         }
         return BackupCatalog.open(location, s3);

@@ -20,6 +20,7 @@ import io.quorlite.node.internal.host.config.DataFolder;
 import io.quorlite.node.internal.host.config.Sizes;
 import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ErrorKind;
+import io.quorlite.node.internal.support.error.ErrorTranslator;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -80,12 +81,20 @@ final class BackupListCommand extends AgentCommand {
         List<Entry> entries = new ArrayList<>();
         List<String> searched = new ArrayList<>();
         List<RestorableSpan> spans = new ArrayList<>();
-        for (String one : locations()) {
+        List<String> locations = locations();
+        List<String> unread = new ArrayList<>();
+        for (String one : locations) {
+            // After runuser, the current directory often belongs to root. It must not hide the node's backups.
+            boolean isOptional = one.isEmpty() && locations.size() > 1;
             try (BackupCatalog catalog = BackupCommand.catalog(one, versions.of(one, () -> s3.settings(this)))) {
-                entries.addAll(catalog.entries(name -> true));
+                entries.addAll(catalog.readableEntries(isOptional ? err()::println : unread::add));
                 spans.addAll(RestorableSpan.in(catalog.target()));
                 searched.add(catalog.target().location(""));
             } catch (IOException | AgentException e) {
+                if (isOptional) {
+                    err().println("Cannot list the current directory: " + ErrorTranslator.describe(e));
+                    continue;
+                }
                 if (!entries.isEmpty() && !global.output.isMachine()) {
                     show(entries, spans, searched); // list the backups found so far, even though this location failed
                     out().flush();
@@ -94,9 +103,11 @@ final class BackupListCommand extends AgentCommand {
             }
         }
         show(entries, spans, searched);
-        return entries.stream().allMatch(entry -> entry.problem() == null || entry.archived())
-                ? ExitCode.OK
-                : ExitCode.of(ErrorKind.CORRUPTION);
+        unread.forEach(err()::println);
+        if (entries.stream().anyMatch(entry -> entry.problem() != null && !entry.archived())) {
+            return ExitCode.of(ErrorKind.CORRUPTION);
+        }
+        return unread.isEmpty() ? ExitCode.OK : ExitCode.of(ErrorKind.INTERNAL_ERROR);
     }
 
     private List<String> locations() throws IOException {
@@ -119,9 +130,10 @@ final class BackupListCommand extends AgentCommand {
         }
         Path scheduled = Path.of(node.directory());
         boolean isMissing = !node.createsDirectory() && Files.notExists(scheduled);
+        Path current = Path.of("").toAbsolutePath();
         boolean isSeparate = Files.isDirectory(scheduled)
                 && Files.isReadable(scheduled)
-                && !Files.isSameFile(scheduled, Path.of("").toAbsolutePath());
+                && !(Files.isReadable(current) && Files.isSameFile(scheduled, current));
         return isMissing || isSeparate ? List.of("", node.directory()) : List.of("");
     }
 

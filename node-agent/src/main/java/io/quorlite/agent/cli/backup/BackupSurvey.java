@@ -49,7 +49,7 @@ final class BackupSurvey {
         for (String location : locations) {
             try (BackupCatalog catalog = BackupCommand.catalog(command, location, s3)) {
                 addContinuous(RestorableSpan.in(catalog.target()));
-                catalog.entries(name -> true).forEach(this::addFile);
+                catalog.readableEntries(problems::add).forEach(this::addFile);
             } catch (IOException | AgentException e) {
                 problems.add("Cannot list " + location + ", which may have newer data: " + ErrorTranslator.describe(e));
             }

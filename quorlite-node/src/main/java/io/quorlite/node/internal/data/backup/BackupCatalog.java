@@ -15,6 +15,7 @@ import io.quorlite.node.internal.support.error.AgentException;
 import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -22,6 +23,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -125,6 +127,32 @@ public final class BackupCatalog implements AutoCloseable {
         });
         for (StoredObject object : objects) {
             describe(object).ifPresent(entries::add);
+        }
+        return entries;
+    }
+
+    /**
+     * Returns the backups, as {@link #entries} does, but skips the files that this user may not read.
+     *
+     * @param problem receives one message about the skipped files, if there are any
+     */
+    public List<Entry> readableEntries(Consumer<String> problem) throws IOException {
+        List<String> skipped = new ArrayList<>();
+        List<Entry> entries = entries(name -> {
+            Path file = file(name);
+            if (file != null && !Files.isReadable(file) && Files.exists(file)) {
+                skipped.add(name);
+                return false;
+            }
+            return true;
+        });
+        if (!skipped.isEmpty()) {
+            problem.accept("The user " + System.getProperty("user.name") + " cannot read "
+                    + target.location(skipped.get(0))
+                    + (skipped.size() == 1
+                            ? ". If that file"
+                            : " and " + (skipped.size() - 1) + " more. If such a file")
+                    + " is a backup, make it readable for this user.");
         }
         return entries;
     }

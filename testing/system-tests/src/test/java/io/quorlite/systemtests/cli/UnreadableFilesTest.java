@@ -1,0 +1,76 @@
+package io.quorlite.systemtests.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorlite.faults.CommandResult;
+import io.quorlite.systemtests.fixture.AgentCluster;
+import io.quorlite.systemtests.fixture.AgentNode;
+import io.quorlite.systemtests.fixture.Launcher;
+import io.quorlite.testing.Full;
+import io.quorlite.testing.RealTime;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Searches for backups among files of other users, as after {@code runuser} in a shell of root. */
+@Full
+@RealTime
+class UnreadableFilesTest {
+    /** Enters $1, makes $2 unreadable, and runs the command without root's right to read every file. */
+    private static final String SCRIPT = """
+            cd "$1"
+            locked=$2
+            set -- "$3" $4 --data-dir "$5"
+            [ "$(id -u)" != 0 ] || set -- setpriv --bounding-set=-dac_override,-dac_read_search "$@"
+            trap 'chmod 700 "$locked"' EXIT
+            chmod 0 "$locked"
+            "$@"
+            """;
+
+    @Test
+    void unreadableFileOrWorkingDirectoryHidesNoOtherBackup() throws Exception {
+        try (AgentCluster cluster = AgentCluster.create()) {
+            AgentNode node = cluster.node(1);
+            node.init();
+            Path own = Files.createDirectories(node.directory().resolve("backups"));
+            Path home = Files.createDirectory(cluster.folder().resolve("home"));
+            Path work = Files.createDirectory(home.resolve("work"));
+            node.ok("backup", "create", "-f", own.resolve("own.db").toString());
+            Files.copy(own.resolve("own.db"), work.resolve("copy.db"));
+            Path notes = Files.writeString(work.resolve("another.txt"), "x".repeat(10_000));
+
+            CommandResult listed = run(node, work, notes, "backup list").expect(0, "an unreadable file");
+            assertThat(listed.out()).contains("own.db", "copy.db");
+            assertThat(listed.err()).contains("cannot read " + notes);
+
+            CommandResult named = run(node, work, notes, "backup list .").expect(1, "a named directory");
+            assertThat(named.out()).contains("copy.db");
+            assertThat(named.err()).contains("another.txt");
+
+            for (Path locked : List.of(work, home)) {
+                listed = run(node, work, locked, "backup list").expect(0, "an unreadable " + locked);
+                assertThat(listed.out()).contains("own.db").doesNotContain("copy.db");
+                assertThat(listed.err()).contains("permission denied: " + work);
+            }
+
+            node.ok("stop");
+            assertThat(run(node, work, notes, "recover").all()).contains("own.db", "copy.db", "cannot read " + notes);
+        }
+    }
+
+    private static CommandResult run(AgentNode node, Path workingDirectory, Path locked, String command)
+            throws Exception {
+        return CommandResult.run(
+                Path.of("sh"),
+                node.directory().resolveSibling(""),
+                "-ec",
+                SCRIPT,
+                "sh",
+                workingDirectory.toString(),
+                locked.toString(),
+                Launcher.path().toString(),
+                command,
+                node.directory().toString());
+    }
+}
