@@ -161,8 +161,9 @@ final class PartialRestore {
             throw new AgentException(
                     ErrorKind.USAGE,
                     "NO_UNDO_DIRECTORY",
-                    "Cannot save the data that the restore replaces: " + directory + " is not a writable directory.",
-                    "Choose another directory with --undo-dir, or add --no-undo.");
+                    "Cannot save the data that the restore replaces: " + directory + " is not a directory to which the"
+                            + " user " + System.getProperty("user.name") + " can write.",
+                    "Pass an existing directory of that user to --undo-dir, or add --no-undo.");
         }
     }
 
