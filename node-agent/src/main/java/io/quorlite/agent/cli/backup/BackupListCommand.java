@@ -81,11 +81,10 @@ final class BackupListCommand extends AgentCommand {
         List<Entry> entries = new ArrayList<>();
         List<String> searched = new ArrayList<>();
         List<RestorableSpan> spans = new ArrayList<>();
-        List<String> locations = locations();
         List<String> unread = new ArrayList<>();
-        for (String one : locations) {
+        for (String one : locations()) {
             // After runuser, the current directory often belongs to root. It must not hide the node's backups.
-            boolean isOptional = one.isEmpty() && locations.size() > 1;
+            boolean isOptional = location == null && one.isEmpty();
             try (BackupCatalog catalog = BackupCommand.catalog(one, versions.of(one, () -> s3.settings(this)))) {
                 entries.addAll(catalog.readableEntries(isOptional ? err()::println : unread::add));
                 spans.addAll(RestorableSpan.in(catalog.target()));
@@ -131,9 +130,8 @@ final class BackupListCommand extends AgentCommand {
         Path scheduled = Path.of(node.directory());
         boolean isMissing = !node.createsDirectory() && Files.notExists(scheduled);
         Path current = Path.of("").toAbsolutePath();
-        boolean isSeparate = Files.isDirectory(scheduled)
-                && Files.isReadable(scheduled)
-                && !(Files.isReadable(current) && Files.isSameFile(scheduled, current));
+        boolean isSeparate =
+                Files.isDirectory(scheduled) && !(Files.isReadable(current) && Files.isSameFile(scheduled, current));
         return isMissing || isSeparate ? List.of("", node.directory()) : List.of("");
     }
 
@@ -146,7 +144,10 @@ final class BackupListCommand extends AgentCommand {
         } else if (global.output == OutputForm.QUIET) {
             entries.forEach(entry -> out().println(entry.location()));
         } else if (entries.isEmpty() && spans.isEmpty()) {
-            out().println("there are no backups in " + String.join(" or ", searched));
+            out().println(
+                            searched.isEmpty()
+                                    ? "found no backups"
+                                    : "there are no backups in " + String.join(" or ", searched));
         } else {
             TextTable table = new TextTable("CREATED", "REVISION", "SIZE", "CLUSTER", "FILE");
             entries.forEach(entry -> addRow(table, entry));

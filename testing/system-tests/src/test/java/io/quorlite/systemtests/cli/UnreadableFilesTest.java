@@ -33,9 +33,15 @@ class UnreadableFilesTest {
         try (AgentCluster cluster = AgentCluster.create()) {
             AgentNode node = cluster.node(1);
             node.init();
-            Path own = Files.createDirectories(node.directory().resolve("backups"));
+
             Path home = Files.createDirectory(cluster.folder().resolve("home"));
             Path work = Files.createDirectory(home.resolve("work"));
+            assertThat(run(node, work, work, "backup list")
+                            .expect(0, "a node without backups")
+                            .all())
+                    .contains("found no backups", "permission denied: " + work);
+
+            Path own = Files.createDirectories(node.directory().resolve("backups"));
             node.ok("backup", "create", "-f", own.resolve("own.db").toString());
             Files.copy(own.resolve("own.db"), work.resolve("copy.db"));
             Path notes = Files.writeString(work.resolve("another.txt"), "x".repeat(10_000));
@@ -53,6 +59,16 @@ class UnreadableFilesTest {
                 assertThat(listed.out()).contains("own.db").doesNotContain("copy.db");
                 assertThat(listed.err()).contains("permission denied: " + work);
             }
+
+            assertThat(run(node, work, own, "backup list")
+                            .expect(1, "the node's directory")
+                            .err())
+                    .contains("permission denied: " + own);
+
+            Path link = Files.createSymbolicLink(home.resolve("link"), notes);
+            Files.copy(own.resolve("own.db"), home.resolve("other.db"));
+            listed = run(node, home, work, "backup list").expect(0, "a link into an unreadable directory");
+            assertThat(listed.all()).contains("other.db", "cannot read " + link);
 
             node.ok("stop");
             assertThat(run(node, work, notes, "recover").all()).contains("own.db", "copy.db", "cannot read " + notes);

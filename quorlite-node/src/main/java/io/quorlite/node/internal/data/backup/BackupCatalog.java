@@ -16,6 +16,7 @@ import io.quorlite.node.internal.support.error.ErrorKind;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -140,7 +141,7 @@ public final class BackupCatalog implements AutoCloseable {
         List<String> skipped = new ArrayList<>();
         List<Entry> entries = entries(name -> {
             Path file = file(name);
-            if (file != null && !Files.isReadable(file) && Files.exists(file)) {
+            if (file != null && !Files.isReadable(file) && Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
                 skipped.add(name);
                 return false;
             }

@@ -58,7 +58,20 @@ final class DirectoryTarget implements BackupTarget {
             int wanted = max - objects.size();
             SortedSet<String> names = names(folder, from, wanted);
             for (String name : names) {
-                describe(name, directory.resolve(name)).ifPresent(objects::add);
+                Path file = directory.resolve(name);
+                try {
+                    describe(name, file).ifPresent(objects::add);
+                } catch (FileSystemException e) {
+                    if (!Files.isSymbolicLink(file)) {
+                        throw e;
+                    }
+                    // A link that cannot be followed fails only the caller who opens it, as an unreadable file does.
+                    objects.add(new StoredObject(
+                            name,
+                            0,
+                            Files.getLastModifiedTime(file, LinkOption.NOFOLLOW_LINKS)
+                                    .toInstant()));
+                }
             }
             if (names.size() < wanted) {
                 break;
