@@ -8,6 +8,7 @@ import io.quorlite.testing.api.ShownNames;
 import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -26,7 +27,7 @@ import org.xml.sax.InputSource;
  * test reads the reports that japicmp writes earlier in {@code .ci/check}.
  */
 class ApiChangesTest {
-    private static final String INCOMPATIBLE = "//*[compatibilityChanges/compatibilityChange"
+    private static final String INCOMPATIBLE = "descendant-or-self::*[compatibilityChanges/compatibilityChange"
             + "[@binaryCompatible='false' or @sourceCompatible='false']]";
 
     private static final String AFFECTS_TYPE = "ancestor::class[@changeStatus='REMOVED']"
@@ -81,11 +82,17 @@ class ApiChangesTest {
         String steps = section.find() ? section.group(1) : "";
         XPath xpath = XPathFactory.newDefaultInstance().newXPath();
         Set<String> names = new TreeSet<>();
-        for (Node changed :
-                xpath.evaluateExpression(INCOMPATIBLE, new InputSource(new StringReader(report)), XPathNodes.class)) {
-            String name = nameOf(changed, xpath);
-            if (shown.contains(name) && !steps.contains("`" + name + "`") && !steps.contains("`" + name + "(")) {
-                names.add(name);
+        List<Node> types = new ArrayList<>();
+        xpath.evaluateExpression("//class", new InputSource(new StringReader(report)), XPathNodes.class)
+                .forEach(types::add);
+        for (Node type : types) {
+            // Each evaluation indexes the whole tree of its node, which takes minutes for a report of some megabytes.
+            type.getParentNode().removeChild(type);
+            for (Node changed : xpath.evaluateExpression(INCOMPATIBLE, type, XPathNodes.class)) {
+                String name = nameOf(changed, xpath);
+                if (shown.contains(name) && !steps.contains("`" + name + "`") && !steps.contains("`" + name + "(")) {
+                    names.add(name);
+                }
             }
         }
         return names;
