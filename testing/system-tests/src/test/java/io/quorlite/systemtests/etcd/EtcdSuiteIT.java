@@ -56,13 +56,16 @@ class EtcdSuiteIT {
         CommandResult unpacked = shell(archive, Map.of("DIST", DIST.toString()), """
     tar -xf "$DIST"/quorlite-*-linux-"$(uname -m)".tar.gz --strip-components=1
     mkdir without-c2
+    bin/etcd --version >without-c2/etcd.version
     ln -s "$BUILT/etcdctl" "$BUILT/etcdutl" bin
     ln -s "$BUILT/etcdctl" "$BUILT/etcdutl" without-c2
     """);
         assertThat(unpacked.exitCode()).as(unpacked.all()).isZero();
         // etcd's tests start a member without their own environment, so only a script can pass JVM options.
+        // They also ask each member for its version, which would take two of a test's ten seconds on slow cores.
         Path script = Files.writeString(archive.resolve("without-c2/etcd"), """
     #!/bin/sh
+    [ "$*" != --version ] || exec cat "$0.version"
     export NODE_AGENT_JAVA_OPTIONS='-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining'
     exec '%s' "$@"
     """.formatted(archive.resolve("bin/etcd")));
