@@ -65,7 +65,7 @@ final class DirectoryTarget implements BackupTarget {
                     if (!Files.isSymbolicLink(file)) {
                         throw e;
                     }
-                    // A link that cannot be followed fails only the caller who opens it, as an unreadable file does.
+                    // The listing includes a link that cannot be followed. Opening that link fails later.
                     objects.add(new StoredObject(
                             name,
                             0,
