@@ -2,6 +2,8 @@ package io.quorlite.systemtests.packages;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grpc.ConnectivityState;
+import io.grpc.ManagedChannel;
 import io.quorlite.faults.Waiting;
 import io.quorlite.systemtests.fixture.AgentCluster;
 import io.quorlite.systemtests.fixture.AgentNode;
@@ -129,6 +131,7 @@ class Arm64IT {
                 leader.name() + " to lead",
                 Duration.ofSeconds(60),
                 () -> leader.leader().equals(leader.name()));
+        awaitConnection(leader);
         String term = leader.status().get("term").getAsString();
         leader.ok("sql", "--create", "app", "-c", FILL.formatted(table, ROWS));
         for (int i = 0; i < KEYS; i++) {
@@ -139,10 +142,20 @@ class Arm64IT {
     }
 
     private void assertRestored(AgentNode node, String rows) throws Exception {
+        awaitConnection(node);
         assertThat(node.stored()).isEqualTo(acknowledged);
         assertThat(rows(node)).isEqualTo(rows);
         node.ok("sql", "app", "-c", FILL.formatted("after_restore", 10));
         node.ok("stop");
+    }
+
+    /** The first TLS handshake of an emulated JVM can take longer than the deadline of a request. */
+    private static void awaitConnection(AgentNode node) throws Exception {
+        ManagedChannel channel = node.channel();
+        Waiting.until(
+                "a connection to " + node.name(),
+                Duration.ofMinutes(2),
+                () -> channel.getState(true) == ConnectivityState.READY);
     }
 
     /** Returns all rows as text, after this node's SQLite has checked the file and the order of its indexes. */
