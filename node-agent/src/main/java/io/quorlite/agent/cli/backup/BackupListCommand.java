@@ -23,9 +23,13 @@ import io.quorlite.node.internal.support.error.ErrorKind;
 import io.quorlite.node.internal.support.error.ErrorTranslator;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -81,58 +85,72 @@ final class BackupListCommand extends AgentCommand {
         List<Entry> entries = new ArrayList<>();
         List<String> searched = new ArrayList<>();
         List<RestorableSpan> spans = new ArrayList<>();
-        List<String> unread = new ArrayList<>();
+        List<Exception> failures = new ArrayList<>();
         for (String one : locations()) {
             // After runuser, the current directory often belongs to root. It must not hide the node's backups.
-            boolean isOptional = location == null && one.isEmpty();
+            Consumer<Exception> report = location == null && one.isEmpty() ? this::warn : failures::add;
             try (BackupCatalog catalog = BackupCommand.catalog(one, versions.of(one, () -> s3.settings(this)))) {
-                entries.addAll(catalog.readableEntries(isOptional ? err()::println : unread::add));
+                entries.addAll(catalog.readableEntries(
+                        problem -> report.accept(new AgentException(ErrorKind.INTERNAL_ERROR, problem))));
                 spans.addAll(RestorableSpan.in(catalog.target()));
                 searched.add(catalog.target().location(""));
             } catch (IOException | AgentException e) {
-                if (isOptional) {
-                    err().println("Cannot list the current directory: " + ErrorTranslator.describe(e));
-                    continue;
-                }
-                if (!entries.isEmpty() && !global.output.isMachine()) {
-                    show(entries, spans, searched); // list the backups found so far, even though this location failed
-                    out().flush();
-                }
-                throw e;
+                report.accept(e);
             }
         }
-        show(entries, spans, searched);
-        unread.forEach(err()::println);
-        if (entries.stream().anyMatch(entry -> entry.problem() != null && !entry.archived())) {
-            return ExitCode.of(ErrorKind.CORRUPTION);
+        if (failures.isEmpty()) {
+            show(entries, spans, searched);
+            return entries.stream().anyMatch(entry -> entry.problem() != null && !entry.archived())
+                    ? ExitCode.of(ErrorKind.CORRUPTION)
+                    : ExitCode.OK;
         }
-        return unread.isEmpty() ? ExitCode.OK : ExitCode.of(ErrorKind.INTERNAL_ERROR);
+        // A person can use an incomplete list, but a program would take the list for a complete one.
+        if (!global.output.isMachine() && !(entries.isEmpty() && spans.isEmpty())) {
+            show(entries, spans, searched);
+            out().flush();
+        }
+        failures.stream().skip(1).forEach(this::warn);
+        throw failures.get(0);
+    }
+
+    private void warn(Exception failure) {
+        err().println("The list may be incomplete: " + ErrorTranslator.describe(failure));
     }
 
     private List<String> locations() throws IOException {
         return location == null ? locationsOf(folder()) : List.of(location);
     }
 
-    /** Returns the current directory, and the locations of a node's scheduled and continuous backups. */
+    /**
+     * Returns the locations of a node's scheduled and continuous backups. The current directory comes first, as an
+     * empty string, unless it is one of those locations.
+     */
     static List<String> locationsOf(DataFolder folder) throws IOException {
+        BackupSettings scheduled = BackupSettings.of(folder);
         ContinuousSettings continuous = ContinuousSettings.of(SharedSettings.inEffect(folder), folder.root());
-        return Stream.concat(
-                        scheduledLocations(BackupSettings.of(folder)).stream(),
-                        Stream.ofNullable(continuous).map(ContinuousSettings::target))
-                .distinct()
-                .toList();
+        Set<String> locations = new LinkedHashSet<>();
+        // The default directory does not exist before the first scheduled backup.
+        if (!scheduled.createsDirectory()
+                || !Files.notExists(Path.of(scheduled.directory()), LinkOption.NOFOLLOW_LINKS)) {
+            locations.add(scheduled.directory());
+        }
+        if (continuous != null) {
+            locations.add(continuous.target());
+        }
+        for (String one : locations) {
+            if (isCurrentDirectory(one)) {
+                return List.copyOf(locations);
+            }
+        }
+        return Stream.concat(Stream.of(""), locations.stream()).toList();
     }
 
-    private static List<String> scheduledLocations(BackupSettings node) throws IOException {
-        if (BackupTargets.isS3(node.directory())) {
-            return List.of("", node.directory());
-        }
-        Path scheduled = Path.of(node.directory());
-        boolean isMissing = !node.createsDirectory() && Files.notExists(scheduled);
+    private static boolean isCurrentDirectory(String location) throws IOException {
         Path current = Path.of("").toAbsolutePath();
-        boolean isSeparate =
-                Files.isDirectory(scheduled) && !(Files.isReadable(current) && Files.isSameFile(scheduled, current));
-        return isMissing || isSeparate ? List.of("", node.directory()) : List.of("");
+        return !BackupTargets.isS3(location)
+                && Files.exists(current)
+                && Files.exists(Path.of(location))
+                && Files.isSameFile(Path.of(location), current);
     }
 
     private void show(List<Entry> entries, List<RestorableSpan> spans, List<String> searched) {

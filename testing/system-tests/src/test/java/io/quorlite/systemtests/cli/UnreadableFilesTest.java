@@ -3,6 +3,7 @@ package io.quorlite.systemtests.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorlite.faults.CommandResult;
+import io.quorlite.faults.Waiting;
 import io.quorlite.systemtests.fixture.AgentCluster;
 import io.quorlite.systemtests.fixture.AgentNode;
 import io.quorlite.systemtests.fixture.Launcher;
@@ -10,6 +11,7 @@ import io.quorlite.testing.Full;
 import io.quorlite.testing.RealTime;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -53,6 +55,9 @@ class UnreadableFilesTest {
             CommandResult named = run(node, work, notes, "backup list .").expect(1, "a named directory");
             assertThat(named.out()).contains("copy.db");
             assertThat(named.err()).contains("another.txt");
+            named = run(node, work, notes, "backup list . -o json").expect(1, "an incomplete list for a program");
+            assertThat(named.out()).isEmpty();
+            assertThat(named.err()).contains("\"kind\":\"Error\"", "another.txt");
 
             for (Path locked : List.of(work, home)) {
                 listed = run(node, work, locked, "backup list").expect(0, "an unreadable " + locked);
@@ -65,6 +70,11 @@ class UnreadableFilesTest {
                             .err())
                     .contains("permission denied: " + own);
 
+            Path unreadable = Files.copy(own.resolve("own.db"), own.resolve("unreadable.db"));
+            listed = run(node, own, unreadable, "backup list").expect(1, "inside the node's directory");
+            assertThat(listed.out()).containsOnlyOnce("own.db");
+            assertThat(listed.err()).contains("cannot read " + unreadable);
+
             Path link = Files.createSymbolicLink(home.resolve("link"), notes);
             Files.copy(own.resolve("own.db"), home.resolve("other.db"));
             listed = run(node, home, work, "backup list").expect(0, "a link into an unreadable directory");
@@ -72,6 +82,30 @@ class UnreadableFilesTest {
 
             node.ok("stop");
             assertThat(run(node, work, notes, "recover").all()).contains("own.db", "copy.db", "cannot read " + notes);
+        }
+    }
+
+    @Test
+    void unreadableBackupDirectoryHidesNoContinuousBackup() throws Exception {
+        try (AgentCluster cluster = AgentCluster.create()) {
+            AgentNode node = cluster.node(1);
+            Path target = Files.createDirectory(cluster.folder().resolve("continuous"));
+            node.init();
+            node.ok("config", "set", "backup.continuous.interval=1s", "backup.continuous.target=" + target);
+            Waiting.until(
+                    "the continuous backup",
+                    Duration.ofSeconds(60),
+                    () -> node.ok("backup", "list").out().contains("continuous backup of"));
+            Path disk = Files.createDirectory(cluster.folder().resolve("disk"));
+            Path own = Files.createSymbolicLink(
+                    node.directory().resolve("backups"), Files.createDirectory(disk.resolve("backups")));
+
+            for (Path workingDirectory : List.of(cluster.folder(), target)) {
+                CommandResult listed =
+                        run(node, workingDirectory, disk, "backup list").expect(1, "a link to a locked disk");
+                assertThat(listed.out()).containsOnlyOnce("continuous backup of");
+                assertThat(listed.err()).contains("permission denied: " + own);
+            }
         }
     }
 
