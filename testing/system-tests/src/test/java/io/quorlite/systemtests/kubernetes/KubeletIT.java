@@ -57,14 +57,13 @@ class KubeletIT {
 
             host.run("sed -i 's|image: .*|image: " + image + "|' " + MANIFEST);
             host.await("test -e /var/lib/etcd/etcd-command && kubectl create configmap after");
+            awaitEveryResource(host);
 
             // kubeadm's own configuration still names etcd, so the upgrade starts etcd again.
             assertThat(host.attempt(UPGRADE).all())
                     .as("the upgrade to etcd's image")
                     .contains("rolled");
-            // The apiserver has one etcd connection per resource, and each reconnects after its own backoff.
-            host.await("kubectl get -A --request-timeout=5s $(kubectl api-resources --verbs=list -o name | paste -sd,)"
-                    + " && kubectl get --raw /livez");
+            awaitEveryResource(host);
             host.await("kubectl get configmap before after && kubectl create configmap after-rollback");
 
             host.run("kubectl -n kube-system get configmap kubeadm-config -o yaml"
@@ -74,6 +73,12 @@ class KubeletIT {
             assertThat(host.run("cat " + MANIFEST)).contains(image);
             host.await("kubectl -n kube-system exec etcd-host1 -- node-agent status | grep healthy");
         }
+    }
+
+    /** The apiserver has one etcd connection per resource, and each reconnects after its own backoff. */
+    private static void awaitEveryResource(KubeletHost host) throws Exception {
+        host.await("kubectl get -A --request-timeout=5s $(kubectl api-resources --verbs=list -o name | paste -sd,)"
+                + " && kubectl get --raw /livez");
     }
 
     @Test
